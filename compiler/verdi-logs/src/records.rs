@@ -27,7 +27,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 use std::cell::OnceCell;
 use std::ops::Range;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::rc::Rc;
 use wrappers::{Unwrapped, Wrapper};
 
@@ -76,15 +76,6 @@ pub(crate) fn read(files: Vec<(usize, PathBuf)>) -> impl Iterator<Item = anyhow:
     let outer = Entries::new(FileLines::new(files), |line| !wrappers::is_cri(&line.text));
     let inner = Entries::new(Unwrapped::new(outer), |line| line.wrapper.is_some());
     inner.map(|line| Ok(Record { line: line?, fields: OnceCell::new() }))
-}
-
-/// The timeline of a file after its last record, if its timestamps have dates.
-pub(crate) fn span(path: &Path) -> anyhow::Result<Option<Timeline>> {
-    let mut timeline = Timeline::default();
-    for record in read(vec![(0, path.to_owned())]) {
-        record?.time().into_iter().for_each(|stamp| _ = timeline.advance(stamp));
-    }
-    Ok(timeline.first().filter(|stamp| stamp.period != time::Period::Daily).map(|_| timeline))
 }
 
 impl Record {

@@ -4,12 +4,12 @@
 //! begins where that run is at the key's first line. So a key joins only the keyless lines that its own
 //! surround.
 
-use super::keys::{Group, Groups, Part};
+use super::keys::{Group, Groups};
 use super::search::Searcher;
 use super::spool::LineId;
 use super::state::State;
-use super::verdict::{PATIENCE, Verdict};
-use std::collections::BTreeSet;
+use super::verdict::{PATIENCE, SKEW_MAX_US, Verdict};
+use std::collections::{BTreeMap, BTreeSet};
 use verdi_diagnostics::render::printable;
 use verdi_driver::limits::stopped_by;
 use verdi_driver::numbers::{amount, grouped};
@@ -20,6 +20,9 @@ use verdi_hir::hir::LogRole;
 /// counted.
 const LITTLE_PATIENCE: u64 = 1_000;
 
+/// So many keyless lines may wait for one of another file, whose clock is ahead.
+const WAITING_MAX: usize = 4;
+
 /// The run of the lines without a key.
 struct Background {
     /// The start of the model, and the end of the run.
@@ -29,9 +32,19 @@ struct Background {
     passed: usize,
     /// Those that it has taken. The others need the lines of some key.
     taken: Vec<LineId>,
-    unchecked: BTreeSet<LineId>,
+    skipped: BTreeMap<LineId, Skipped>,
+    /// The last few of these.
+    waiting: Vec<LineId>,
     /// Whether they allow other runs.
     has_alternatives: bool,
+}
+
+/// A keyless line that the background could not take.
+struct Skipped {
+    /// Whether some key has begun before it.
+    follows_key: bool,
+    /// The invariant that fails after it, if it is explained.
+    violated: Option<String>,
 }
 
 /// The verdicts of the keys so far.
@@ -61,16 +74,28 @@ impl Searcher<'_> {
             last: self.first.clone(),
             passed: 0,
             taken: Vec::new(),
-            unchecked: BTreeSet::new(),
+            skipped: BTreeMap::new(),
+            waiting: Vec::new(),
             has_alternatives: false,
         };
 
+        let mut previous: Option<(Group<'_>, State)> = None;
         for group in groups.in_order() {
-            self.follow_keyless(groups, group.start, &mut background, &mut tally.total)?;
+            self.follow_keyless(groups, group.start, &mut background, &mut tally)?;
             let patience = if tally.failed + tally.undecided == 0 { PATIENCE } else { LITTLE_PATIENCE };
-            let joined = groups.joined(group);
-            let verdict =
-                self.verdict_of_key(groups, &[group.lines, &joined].concat(), &background, patience)?;
+            let (verdict, joined) = self.verdict_of_key(groups, group, &background, patience)?;
+
+            if let Some(earlier) = previous.replace((group, background.last.clone()))
+                && verdict.report.exit() == Exit::AsExpected
+                && tally.total.report.undecided.is_empty()
+            {
+                tally.total.report.undecided.extend(self.interference(
+                    groups,
+                    earlier,
+                    group,
+                    &background,
+                )?);
+            }
 
             self.explained += group.lines.len();
             tally.joined.extend(joined);
@@ -80,19 +105,19 @@ impl Searcher<'_> {
             }
         }
 
-        self.follow_keyless(groups, groups.keyless.len(), &mut background, &mut tally.total)?;
+        self.follow_keyless(groups, groups.keyless.len(), &mut background, &mut tally)?;
         let doubt = match tally.total.stopped {
             Some(limit) => {
                 let counts = format!("{} of {}", grouped(tally.checked), amount(groups.len() as u64, "key"));
                 Some(format!("the check {} after {counts}", stopped_by(limit)))
             }
-            None => self.first_unchecked(background.unchecked.difference(&tally.joined))?,
+            None => self.first_unchecked(&background.skipped, &tally.joined)?,
         };
         tally.total.report.undecided.extend(doubt);
 
         if let Some((group, taken, _)) = tally.worst.as_ref().filter(|_| keeps_run) {
             self.first = background.first;
-            let lines = [&background.taken[..*taken], group.lines, &groups.joined(*group)].concat();
+            let lines = [&background.taken[..*taken], group.lines, &groups.joined(*group, 0)].concat();
             tally.total.steps.choices = self.verdict(&groups.part(&lines), PATIENCE, true)?.steps.choices;
         }
         Ok(tally.summed())
@@ -104,63 +129,158 @@ impl Searcher<'_> {
         groups: &Groups<'_>,
         end: usize,
         background: &mut Background,
-        total: &mut Verdict,
+        tally: &mut Tally<'_>,
     ) -> anyhow::Result<()> {
-        while background.passed < end && total.stopped.is_none() {
+        while background.passed < end && tally.total.stopped.is_none() {
             let line = groups.keyless[background.passed];
             background.passed += 1;
-            self.first = background.last.clone();
-            let mut verdict = self.verdict(&groups.part(&[line]), LITTLE_PATIENCE, false)?;
 
-            total.stopped = verdict.stopped;
-            match verdict.last.take().filter(|_| verdict.report.exit() == Exit::AsExpected) {
-                Some(last) => {
-                    background.last = last;
-                    background.taken.push(line);
-                    background.has_alternatives |= verdict.has_alternatives;
-                    total.add_counts(&mut verdict);
+            let mut skipped = Skipped { follows_key: tally.checked > 0, violated: None };
+            let mut is_taken = false;
+            let counts = if groups.has_several_streams() { background.waiting.len() } else { 0 };
+            for count in (0..=counts).rev() {
+                let first = background.waiting.len() - count;
+                let lines = [&background.waiting[first..], &[line]].concat();
+                self.first = background.last.clone();
+                let mut verdict = self.verdict(&groups.part(&lines), LITTLE_PATIENCE, false)?;
+
+                tally.total.stopped = verdict.stopped;
+                skipped.violated = verdict.report.violations.first().map(|it| it.property.to_string());
+                if let Some(last) = verdict.last.take().filter(|_| verdict.report.exit() == Exit::AsExpected)
+                {
+                    background.take(groups, lines, last, verdict.has_alternatives);
+                    tally.total.add_counts(&mut verdict);
+                    is_taken = true;
+                    break;
                 }
-                None => _ = background.unchecked.insert(line),
+            }
+            if !is_taken {
+                background.skip(line, skipped);
             }
         }
         Ok(())
     }
 
+    /// With the keyless lines that the key has joined.
     fn verdict_of_key(
         &mut self,
         groups: &Groups<'_>,
-        lines: &[LineId],
+        group: Group<'_>,
         background: &Background,
         patience: u64,
-    ) -> anyhow::Result<Verdict> {
-        self.first = background.last.clone();
-        let verdict = self.verdict(&groups.part(lines), patience, false)?;
-        if verdict.report.exit() == Exit::AsExpected || !background.has_alternatives {
-            return Ok(verdict);
-        }
+    ) -> anyhow::Result<(Verdict, Vec<LineId>)> {
+        let mut search = |first: &State, others: &[LineId]| {
+            self.first = first.clone();
+            self.verdict(&groups.part(&[group.lines, others].concat()), patience, false)
+        };
+        let joined = groups.joined(group, 0);
+        let mut verdict = search(&background.last, &joined)?;
 
         // Only a search of all lines shows that no other run of the earlier ones helps.
-        self.first = background.first.clone();
-        let all: Part = groups.part(&[&background.taken, lines].concat());
-        self.verdict(&all, patience, false)
+        if verdict.report.exit() != Exit::AsExpected && background.has_alternatives {
+            verdict = search(&background.first, &[&background.taken[..], &joined].concat())?;
+        }
+        if verdict.report.exit() == Exit::AsExpected || !groups.has_several_streams() {
+            return Ok((verdict, joined));
+        }
+
+        // The clocks of other files may be ahead, so the key may need lines that seem to be later.
+        let later = groups.joined(group, SKEW_MAX_US);
+        for others in [[&background.waiting[..], &later].concat(), later] {
+            if others != joined {
+                let skewed = search(&background.last, &others)?;
+                if skewed.report.exit() == Exit::AsExpected {
+                    return Ok((skewed, others));
+                }
+            }
+        }
+        Ok((verdict, joined))
     }
 
-    /// Names the first of some keyless lines that no run has, unless it concerns no key.
-    fn first_unchecked<'l>(&self, lines: impl Iterator<Item = &'l LineId>) -> anyhow::Result<Option<String>> {
-        for id in lines {
-            let line = self.log.spool.get(*id)?;
+    /// Says so if a keyless line that needs an earlier key leaves a state in which the next key fails.
+    fn interference(
+        &mut self,
+        groups: &Groups<'_>,
+        (earlier, first): (Group<'_>, State),
+        later: Group<'_>,
+        background: &Background,
+    ) -> anyhow::Result<Option<String>> {
+        let between = &groups.keyless[earlier.start..later.start];
+        let Some(line) = between.iter().find(|it| background.skipped.contains_key(it)) else {
+            return Ok(None);
+        };
+
+        let mut lines = BTreeSet::from_iter(between.iter().copied());
+        for (group, needed) in [(earlier, Exit::AsExpected), (later, Exit::Failed)] {
+            lines.extend(groups.joined(group, 0).iter().chain(group.lines));
+            self.first = first.clone();
+            let part = groups.part(&Vec::from_iter(lines.iter().copied()));
+            if self.verdict(&part, LITTLE_PATIENCE, false)?.report.exit() != needed {
+                return Ok(None);
+            }
+        }
+
+        let [earlier, later] = [earlier, later].map(|it| printable(it.name));
+        let why = format!(
+            "this line needs the key `{earlier}`, and after it `{later}` fails, so the keys affect each other\n\
+             check these lines without the rule `key`"
+        );
+        self.about_line(*line, &why).map(Some)
+    }
+
+    /// Names the first keyless line that no run has, unless it may belong to an earlier key.
+    fn first_unchecked(
+        &self,
+        skipped: &BTreeMap<LineId, Skipped>,
+        joined: &BTreeSet<LineId>,
+    ) -> anyhow::Result<Option<String>> {
+        for (id, Skipped { follows_key, violated }) in skipped.iter().filter(|it| !joined.contains(it.0)) {
+            if let Some(invariant) = violated {
+                let why = format!(
+                    "without the lines of any key, {invariant} fails after this line\ncheck these lines without \
+                     the rule `key`"
+                );
+                return self.about_line(*id, &why).map(Some);
+            }
+
             // A timer may fire for a key after the last of its lines.
+            let line = self.log.spool.get(*id)?;
             let mut evidence = line.readings.iter().flat_map(|reading| reading.evidence());
-            if evidence.any(|it| it.rule.role != LogRole::Timeout || !it.captures.is_empty()) {
-                return Ok(Some(format!(
-                    "{}: {}\nthis line has no key, the lines of no key surround it, and nothing explains it alone\nif \
-                     it is right, let a rule `key` match it, or exclude it with a rule `ignore`",
-                    self.log.streams.place_text(line.head.place),
-                    printable(&line.head.shown)
-                )));
+            if !follows_key || evidence.any(|it| it.rule.role != LogRole::Timeout || !it.captures.is_empty())
+            {
+                let why = "this line has no key, the lines of no key surround it, and nothing explains it alone\n\
+                           if it is right, let a rule `key` match it, or exclude it with a rule `ignore`";
+                return self.about_line(*id, why).map(Some);
             }
         }
         Ok(None)
+    }
+
+    fn about_line(&self, id: LineId, why: &str) -> anyhow::Result<String> {
+        let head = &self.log.spool.get(id)?.head;
+        Ok(format!("{}: {}\n{why}", self.log.streams.place_text(head.place), printable(&head.shown)))
+    }
+}
+
+impl Background {
+    fn take(&mut self, groups: &Groups<'_>, lines: Vec<LineId>, last: State, has_alternatives: bool) {
+        for line in &lines {
+            self.skipped.remove(line);
+        }
+        // No line may come after a later one of its own file.
+        self.waiting
+            .retain(|line| !lines.iter().any(|taken| line <= taken && groups.share_stream(*line, *taken)));
+        self.taken.extend(lines);
+        self.last = last;
+        self.has_alternatives |= has_alternatives;
+    }
+
+    fn skip(&mut self, line: LineId, skipped: Skipped) {
+        if self.waiting.len() == WAITING_MAX {
+            self.waiting.remove(0);
+        }
+        self.waiting.push(line);
+        self.skipped.insert(line, skipped);
     }
 }
 

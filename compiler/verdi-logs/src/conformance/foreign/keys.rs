@@ -109,7 +109,7 @@ impl Groups<'_> {
         let all = self.keys.names.iter().zip(self.keyed.chunk_by(|one, other| key(one) == key(other)));
         let mut groups = Vec::from_iter(all.map(|(name, lines)| {
             let first_later =
-                |stream: usize| self.keyless_of[stream].get(self.surrounded(lines, stream).start).copied();
+                |stream: usize| self.keyless_of[stream].get(self.surrounded(lines, stream, 0).start).copied();
             let start = (0..self.streams.len()).filter_map(first_later).min().unwrap_or(self.keyless.len());
             Group { name, lines, start }
         }));
@@ -117,26 +117,34 @@ impl Groups<'_> {
         groups
     }
 
-    /// The keyless lines from the start of a group to its last line.
-    pub(super) fn joined(&self, group: Group<'_>) -> Vec<LineId> {
+    pub(super) fn share_stream(&self, one: LineId, other: LineId) -> bool {
+        self.streams.iter().any(|stream| stream.contains(&one) && stream.contains(&other))
+    }
+
+    pub(super) fn has_several_streams(&self) -> bool {
+        self.streams.len() > 1
+    }
+
+    /// The keyless lines from the start of a group to its last line, if other clocks are so far ahead.
+    pub(super) fn joined(&self, group: Group<'_>, skew_us: i64) -> Vec<LineId> {
         let mut joined = Vec::new();
         for (stream, positions) in self.keyless_of.iter().enumerate() {
             let first = positions.partition_point(|position| *position < group.start);
-            let end = self.surrounded(group.lines, stream).end;
+            let end = self.surrounded(group.lines, stream, skew_us).end;
             joined.extend(positions[first.min(end)..end].iter().map(|position| self.keyless[*position]));
         }
         joined
     }
 
     /// The keyless lines of a stream that some lines surround, as positions among those of the stream.
-    fn surrounded(&self, lines: &[LineId], stream: usize) -> Range<usize> {
-        let all = lines.iter().map(|line| self.positions_around(*line, stream));
+    fn surrounded(&self, lines: &[LineId], stream: usize, skew_us: i64) -> Range<usize> {
+        let all = lines.iter().map(|line| self.positions_around(*line, stream, skew_us));
         all.reduce(|one, other| one.start.min(other.start)..one.end.max(other.end)).unwrap_or_default()
     }
 
     /// Where a line may stand among the keyless lines of a stream. Only timestamps compare it with those of
     /// another stream.
-    fn positions_around(&self, line: LineId, stream: usize) -> Range<usize> {
+    fn positions_around(&self, line: LineId, stream: usize, skew_us: i64) -> Range<usize> {
         let keyless = &self.keyless_of[stream];
         if self.streams[stream].contains(&line) {
             let position = keyless.partition_point(|at| self.keyless[*at] < line);
@@ -144,7 +152,7 @@ impl Groups<'_> {
         }
 
         let time_at = |at: &usize| self.keys.time_us(self.keyless[*at]);
-        let time_us = self.keys.time_us(line);
+        let time_us = self.keys.time_us(line).map(|own| own + skew_us);
         if time_us.is_none() || keyless.last().and_then(time_at).is_none() {
             return 0..keyless.len();
         }

@@ -6,6 +6,7 @@ use super::line::{LogLine, Unfit};
 use super::rules::{Meaning, Reading, Rule, Rules};
 use super::spool::{Head, LineId, MappedLine, Spool};
 use super::streams::Streams;
+use crate::records::time::Stamp;
 use crate::records::{self, Damage, Record, Timeline};
 use anyhow::{Context, ensure};
 use indexmap::IndexSet;
@@ -134,7 +135,7 @@ impl<'r> Log<'r> {
         let is_mapped = !meaning.readings.is_empty();
         // Some programs put the time on a line of its own.
         let wants_time = is_mapped || self.needs.times || !content.has_times && self.streams.all.len() > 1;
-        let has_time = wants_time && record.time().is_some_and(|stamp| content.timeline.advance(stamp));
+        let has_time = wants_time && record.time().is_some_and(|stamp| content.take_time(stamp, is_mapped));
         if !is_mapped {
             self.unmapped.add(record);
             return Ok(());
@@ -272,6 +273,18 @@ impl<'r> Log<'r> {
 }
 
 impl Content {
+    /// Returns whether a timestamp counts. Those of the mapped lines decide which form they have, because a
+    /// banner or a stack trace may have another.
+    fn take_time(&mut self, stamp: Stamp, is_mapped: bool) -> bool {
+        let differs = self.timeline.first().is_some_and(|first| first.period != stamp.period);
+        match (is_mapped, self.has_times) {
+            (false, true) if differs => return false,
+            (true, false) if differs => self.timeline = Timeline::default(),
+            _ => {}
+        }
+        self.timeline.advance(stamp)
+    }
+
     fn add_gap(&mut self, may_be_step: bool, text: impl FnOnce() -> String) {
         self.gap_count += 1;
         if self.gaps.len() < GAPS_MAX {

@@ -1,14 +1,18 @@
 //! The logs that the command line names. A *stream* is a file with its rotated predecessors, and is read in
 //! its order.
 
+use super::line::LogLine;
 use super::rules::Rules;
 use crate::records::rotation::{Age, Rotated};
+use crate::records::time::Period;
 use crate::records::{self, Place, Timeline, name_of};
 use anyhow::{bail, ensure};
 use std::path::{Path, PathBuf};
 
 /// A line may be so much older than the last one of the file before it.
 const OVERLAP_MAX_NS: i128 = 100_000_000;
+
+const HOUR_NS: i128 = 3_600_000_000_000;
 
 pub(super) struct Streams {
     pub(super) all: Vec<Stream>,
@@ -49,7 +53,7 @@ impl Streams {
 
         for mut stream in std::mem::take(&mut streams.all) {
             stream.files.sort_by_cached_key(|at| Rotated::of(&streams.files[*at]).age);
-            for files in streams.successions(&stream.files)? {
+            for files in streams.successions(&stream, rules)? {
                 streams.all.push(Stream { files, base: stream.base.clone(), home: stream.home });
             }
         }
@@ -83,15 +87,25 @@ impl Streams {
 
     /// Orders some files whose names say that they are one log, and tells apart those that were written at
     /// the same time. Some programs give the newest file the highest number, or give each process a file.
-    fn successions(&self, files: &[usize]) -> anyhow::Result<Vec<Vec<usize>>> {
-        let mut spans = Vec::new();
-        for &file in files {
-            let path = &self.files[file];
-            let span = if files.len() > 1 && path.is_file() { records::span(path)? } else { None };
-            spans.extend(span.map(|span| (span, file)));
+    fn successions(&self, stream: &Stream, rules: &Rules<'_>) -> anyhow::Result<Vec<Vec<usize>>> {
+        let by_names = Ok(vec![stream.files.clone()]);
+        if stream.files.len() == 1 || !stream.files.iter().all(|file| self.files[*file].is_file()) {
+            return by_names;
         }
-        if spans.len() < files.len() {
-            return Ok(vec![files.to_vec()]);
+
+        let mut spans = Vec::new();
+        let mut unmapped = Vec::new();
+        for &file in &stream.files {
+            match mapped_times(&self.files[file], stream.home, rules)? {
+                None => unmapped.push(file),
+                Some(span) if span.first().is_some_and(|it| it.period != Period::Daily) => {
+                    spans.push((span, file))
+                }
+                Some(_) => return by_names,
+            }
+        }
+        if spans.is_empty() {
+            return by_names;
         }
 
         let reference = spans[0].0.first().map_or(0, |stamp| stamp.ns);
@@ -100,7 +114,16 @@ impl Streams {
             (ends.map(|ns| ns.unwrap_or_default() + timeline.offset_towards(reference)), *file)
         };
         let mut spans = Vec::from_iter(spans.iter().map(instants));
-        spans.sort_by_key(|([first, _], _)| *first);
+        // Summer time ends at night. The file without an age may then be the newest, although it seems older.
+        let seems_older = |first: i128, file: usize| {
+            let others_end = spans.iter().map(|([_, last], _)| *last).max().unwrap_or(first);
+            self.files[file] == stream.base
+                && first.div_euclid(HOUR_NS).rem_euclid(24) < 4
+                && others_end - first < HOUR_NS
+        };
+        let newest =
+            spans.iter().find(|([first, _], file)| seems_older(*first, *file)).map(|(_, file)| *file);
+        spans.sort_by_key(|([first, _], file)| (Some(*file) == newest, *first));
 
         let mut successions: Vec<(i128, Vec<usize>)> = Vec::new();
         for ([first, last], file) in spans {
@@ -112,28 +135,31 @@ impl Streams {
                 None => successions.push((last, vec![file])),
             }
         }
+        successions[0].1.extend(unmapped);
         Ok(successions.into_iter().map(|(_, files)| files).collect())
     }
 
-    /// The name of a file is that of its stream's node, unless other streams have that name too.
+    /// The name of a file is that of its stream's node, unless logs in other folders have that name too.
     fn find_homes_by_names(&mut self, rules: &Rules<'_>) {
         for at in 0..self.all.len() {
             let base = &self.all[at].base;
-            let is_unique = self.all.iter().filter(|it| it.base.file_name() == base.file_name()).count() == 1;
+            let is_unique =
+                self.all.iter().all(|it| it.base == *base || it.base.file_name() != base.file_name());
             let node =
                 stems(base).into_iter().find_map(|stem| rules.logging_node(&stem)).filter(|_| is_unique);
             self.all[at].home = self.all[at].home.or(node.map(|node| Home { node, is_stated: false }));
         }
     }
 
-    /// A folder names the node of a stream, unless other streams are in it too.
+    /// A folder names the node of a stream, unless other logs are in it too.
     fn find_homes_by_folders(&mut self, rules: &Rules<'_>) {
         for at in 0..self.all.len() {
-            let is_own =
-                |folder: &&Path| self.all.iter().filter(|it| it.base.starts_with(folder)).count() == 1;
-            let folders = self.all[at].base.ancestors().skip(1).take_while(is_own);
-            // All folders up to the root would be those of a single stream.
-            let mut folders = folders.take(if self.all.len() == 1 { 1 } else { usize::MAX });
+            let base = &self.all[at].base;
+            let others = || self.all.iter().filter(|it| it.base != *base);
+            let is_own = |folder: &&Path| !others().any(|it| it.base.starts_with(folder));
+            let folders = base.ancestors().skip(1).take_while(is_own);
+            // All folders up to the root would be those of a single log.
+            let mut folders = folders.take(if others().count() == 0 { 1 } else { usize::MAX });
             let node = folders.find_map(|folder| rules.logging_node(folder.file_name()?.to_str()?));
             self.all[at].home = self.all[at].home.or(node.map(|node| Home { node, is_stated: false }));
         }
@@ -171,6 +197,21 @@ impl Streams {
             .filter(|(_, path)| !self.files.contains(path));
         older.map(|(it, path)| (it.age, path)).max().map(|(_, path)| path)
     }
+}
+
+/// The timeline of the lines of a file that the rules map. `None` if there are none.
+fn mapped_times(path: &Path, home: Option<Home>, rules: &Rules<'_>) -> anyhow::Result<Option<Timeline>> {
+    let mut found: Option<Timeline> = None;
+    for record in records::read(vec![(0, path.to_owned())]) {
+        let line = LogLine::new(record?);
+        // Errors are reported with their places, when the stream is read.
+        let is_mapped = rules.meaning(&line, home).is_ok_and(|it| !it.readings.is_empty());
+        if is_mapped && rules.ignores(&line).is_ok_and(|is_ignored| !is_ignored) {
+            let timeline = found.get_or_insert_default();
+            line.record.time().into_iter().for_each(|stamp| _ = timeline.advance(stamp));
+        }
+    }
+    Ok(found)
 }
 
 fn stated_node(name: &str, rules: &Rules<'_>) -> anyhow::Result<u32> {

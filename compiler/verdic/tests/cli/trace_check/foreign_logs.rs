@@ -85,9 +85,9 @@ fn check_named_with(program: &str, files: &[(&str, &str)], options: &str) -> End
     let folder = Folder::new();
     let mut args = vec!["trace".to_owned(), "check".to_owned(), folder.file("a.verdi", program)];
     for (argument, log) in files {
-        let name = argument.rsplit('=').next().unwrap();
-        std::fs::create_dir_all(folder.0.path().join(name).parent().unwrap()).unwrap();
-        args.push(format!("{}{}", argument.strip_suffix(name).unwrap(), folder.file(name, log)));
+        let name = argument.rsplit('=').next().expect("a name");
+        std::fs::create_dir_all(folder.0.path().join(name).with_file_name("")).expect("a folder is made");
+        args.push(format!("{}{}", &argument[..argument.len() - name.len()], folder.file(name, log)));
     }
     verdic(&Vec::from_iter(args.iter().map(String::as_str).chain(options.split_whitespace())))
 }

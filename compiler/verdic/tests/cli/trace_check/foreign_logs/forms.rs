@@ -84,8 +84,10 @@ fn wrapped(lines: &[String]) -> Vec<String> {
 fn forms_of_fields(numbers: [u32; 3]) -> Vec<String> {
     let objects = objects(numbers);
     let pairs = |object: &Json| {
-        Vec::from_iter(object.as_object().unwrap().iter().map(|(name, value)| format!("{name}={value}")))
-            .join(" ")
+        Vec::from_iter(
+            object.as_object().expect("an object").iter().map(|(name, value)| format!("{name}={value}")),
+        )
+        .join(" ")
     };
     let mut forms = vec![
         joined(&objects),
@@ -103,11 +105,13 @@ fn forms_of_fields(numbers: [u32; 3]) -> Vec<String> {
     forms
 }
 
+/// Writes a log with some numbers in several forms.
+type Forms = fn([u32; 3]) -> Vec<String>;
+
 #[test]
 fn every_form_gives_the_same_verdict() {
     let of_text = |numbers| wrapped(&texts(numbers));
-    let cases: [(String, &dyn Fn([u32; 3]) -> Vec<String>); 2] =
-        [(text_rules(), &of_text), (FIELDS.to_owned(), &forms_of_fields)];
+    let cases: [(String, Forms); 2] = [(text_rules(), of_text), (FIELDS.to_owned(), forms_of_fields)];
     for (rules, forms) in cases {
         for (right, wrong) in forms(RIGHT).iter().zip(forms(WRONG)) {
             assert_ends(&tickets(&rules), right, 0, "6 mapped lines");

@@ -102,3 +102,57 @@ fn a_key_begins_after_the_earlier_lines_without_one() {
 fn a_line_without_a_key_is_compared_or_named() {
     assert_ends(ORDERS, "order=a reserved\nshipped\n", 3, "this line has no key");
 }
+
+/// A shop that an admin opens. A timer closes it, and another counts retries.
+const SHOP: &str = r#"
+system Shops {
+  message Enable
+  node Admin { input Open; on input Open { send Enable to Shop } }
+  node Shop {
+    input Reserve
+    state is_open: bool = false
+    state retries: int = 0
+    timer idle
+    timer retry every 1s
+    on message Enable { is_open := true }
+    on input Reserve when is_open { start idle after 60s }
+    on timeout idle { is_open := false }
+    on timeout retry { retries += 1 }
+  }
+  invariant few: Shop.retries <= 1
+}
+program "p" for Shops {
+  node Admin is log { input Open = "... opening" }
+  node Shop is log {
+    key = "... order={key} ..."
+    message Enable = "... enabled"
+    timeout idle = "... closing"
+    timeout retry = "... retrying"
+    input Reserve = "... reserved"
+  }
+}"#;
+
+#[test]
+fn no_line_without_a_key_is_passed_over() {
+    for (lines, code, part) in [
+        (&["enabled", "order=1 reserved", "closing"][..], 0, "1 key"),
+        (&["enabled", "closing", "order=1 reserved"], 3, "nothing explains it alone"),
+        (&["enabled", "order=1 reserved", "closing", "order=2 reserved"], 3, "the keys affect each other"),
+        (&["enabled", "order=1 reserved", "retrying", "retrying"], 3, "few fails after this line"),
+    ] {
+        // The admin's clock is ahead.
+        let log =
+            String::from_iter(lines.iter().zip(0..).map(|(line, at)| format!("10:00:0{at}.002 {line}\n")));
+        let ended = check_named(SHOP, &[("Admin.log", "10:00:00.005 opening\n"), ("Shop.log", &log)]);
+        assert_says(&ended, code, &[part]);
+    }
+}
+
+#[test]
+fn a_line_without_a_key_does_not_wait_for_a_later_one_of_its_file() {
+    let program =
+        SHOP.replace("on timeout retry {", "on timeout retry when is_open {").replace("<= 1", "<= 9");
+    let log = "10:00:00 retrying\n10:00:01 enabled\n10:00:02 retrying\n10:00:03 order=1 reserved\n";
+    let ended = check_named(&program, &[("Admin.log", "09:59:00 opening\n"), ("Shop.log", log)]);
+    assert_says(&ended, 3, &["Shop.log:1"]);
+}

@@ -145,7 +145,7 @@ system Notes {
 }
 check "c" Notes { under sync; domain Write.n = [1] }
 program "p" for Notes {
-  node Writer is log "a b" { input Write(n) = "{self} writes {n}"; input Write(n) = "someone writes {n}" }
+  node Writer is log "a b" { input Write(n) = "{self} writes {n}"; input Write(n) = "wrote {n}" }
   node Reader is log { input Read = "read"; output Shown(n) = "shown {n}"; message Note(7) = "seven from {from}" }
 }"#;
 
@@ -161,7 +161,7 @@ fn a_line_waits_for_a_hidden_step_that_another_log_enables() {
 
 #[test]
 fn a_later_line_may_tell_twins_apart() {
-    assert_ends(NOTES, "someone writes 7\nseven from b\n", 0, "explained");
+    assert_ends(NOTES, "wrote 7\nseven from b\n", 0, "explained");
 }
 
 #[test]

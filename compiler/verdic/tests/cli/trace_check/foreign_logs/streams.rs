@@ -223,3 +223,48 @@ fn the_elections_of_a_cluster_are_explained_whatever_its_clocks_show() {
         assert_eq!(ended.out.contains("s ahead of another"), skew_ms.abs() > 1_000, "{}", ended.out);
     }
 }
+
+#[test]
+fn only_the_times_of_mapped_lines_order_rotated_files() {
+    const RAISED: &str = "2027-01-04 10:00:00 raised\n";
+    let with_banner = "built 2026-03-01 08:00:00\n2027-01-04 11:00:00 raised\n";
+    assert_says(
+        &check_named(GATES, &[("north.log.1", RAISED), ("north.log", with_banner)]),
+        1,
+        &["north.log:2"],
+    );
+
+    let files =
+        [("north.log", ""), ("north.log.1", RAISED), ("north.log.2", "2027-01-04 11:00:00 lowered\n")];
+    assert_says(&check_named(GATES, &files), 0, &[]);
+
+    let files = [("north.log.1", RAISED), ("north.log", "2027-01-04 09:59:00 lowered\n")];
+    assert_says(&check_named(GATES, &files), 1, &["north.log:1"]);
+
+    // Summer time has ended.
+    let files =
+        [("north.log.1", "2026-11-01 01:50:00 raised\n"), ("north.log", "2026-11-01 01:10:00 lowered\n")];
+    assert_says(&check_named(GATES, &files), 3, &["join them in their order"]);
+}
+
+#[test]
+fn a_date_in_a_banner_does_not_stop_the_clock() {
+    let program = r#"
+system Codes {
+  node Server {
+    input Issue | Redeem
+    state until: Time = now
+    on input Issue { until := now + 60s }
+    on input Redeem when now < until {}
+  }
+}
+check "c" Codes { under async; clocks(tick: 30s); bound input <= 3 }
+program "p" for Codes { node Server is log { input Issue = "... issued"; input Redeem = "... redeemed" } }"#;
+    for (time, code) in [("10:00:30", 0), ("10:05:00", 1)] {
+        let log = format!(
+            "Log file created at: 2027/01/04 09:59:59\nI0104 10:00:00.000000 issued\n\
+             valid until 2028-03-01 08:00:00\nI0104 {time}.000000 redeemed\n"
+        );
+        assert_says(&check_named(program, &[("a.log", &log)]), code, &[]);
+    }
+}
