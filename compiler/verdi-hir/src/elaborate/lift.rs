@@ -6,7 +6,7 @@ use super::{Elaboration, GeneratedFn, Origin};
 use crate::build::{self, either, read, variable};
 use crate::hir::{
     Binders, Code, CtorRef, Expr, ExprKind, FieldId, FnId, KindId, Lifting, Monitor, MonitorEvent,
-    MonitorHandler, Property, PropertyKind, Ty,
+    MonitorHandler, Property, PropertyKind, Stmt, StmtKind, Ty,
 };
 use cranelift_entity::PrimaryMap;
 use smol_str::{SmolStr, format_smolstr};
@@ -146,7 +146,7 @@ impl Elaboration<'_> {
     pub(super) fn transformer_field(&mut self, node: Expr, kind: KindId, field: FieldId) -> ExprKind {
         let field = self.fields.get(&(kind, field)).copied().unwrap_or(field);
         let kinds = self.kinds_of(kind);
-        if let [kind] = kinds.as_slice() {
+        if let ([kind], false) = (kinds.as_slice(), self.may_be_other_kind(kind)) {
             return ExprKind::NodeField(Box::new(node), *kind, field);
         }
         // The code names a kind that the transformer does not have. That is an error, and the program is not run.
@@ -156,13 +156,29 @@ impl Elaboration<'_> {
         self.call(GeneratedFn::Field(kind, field), vec![node])
     }
 
+    /// Whether code may read a field of this kind at a node of another: any `Node` counts as a wrapper.
+    fn may_be_other_kind(&self, kind: KindId) -> bool {
+        let kinds = &self.transformer.members.kinds;
+        kinds[kind].wraps_subject && kinds.len() > 1
+    }
+
     /// See [`GeneratedFn::Field`].
     pub(super) fn add_field_fn(&mut self, kind: KindId, field: FieldId) -> FnId {
         let declared = self.transformer.members.kinds[kind].fields[field].clone();
         let ty = self.ty(Origin::Transformer, &declared.ty);
         let pairs: Vec<_> = self.kinds_of(kind).into_iter().map(|kind| (kind, kind)).collect();
-        self.fn_by_kind(&declared.name, ty, &pairs, |_, node, _, own| {
-            ExprKind::NodeField(Box::new(node), own, field)
+        let is_checked = self.may_be_other_kind(kind);
+        let span = declared.span;
+        let reason = format!("only the nodes of the subject have the field `{}`", declared.name);
+
+        self.fn_by_kind(&declared.name, ty.clone(), &pairs, |_, node, _, own| {
+            let value = ExprKind::NodeField(Box::new(node.clone()), own, field);
+            if !is_checked {
+                return value;
+            }
+            let has_field = Expr { span, ty: Ty::Bool, kind: ExprKind::NodeIs(Box::new(node), own) };
+            let check = Stmt { span, kind: StmtKind::Assert(has_field, reason.as_str().into()) };
+            ExprKind::Block(vec![check], Some(Box::new(Expr { span, ty: ty.clone(), kind: value })))
         })
     }
 
