@@ -1,6 +1,7 @@
 //! Proofs for any number of nodes: what holds is proved, and what has a bug never is.
 
 mod advice;
+mod blame;
 mod by_hand;
 mod claims;
 mod clocks;
@@ -15,6 +16,7 @@ mod sessions;
 mod solvers;
 mod soundness;
 mod sources;
+mod transformer_forms;
 mod transformers;
 mod translation;
 mod validation;

@@ -1,5 +1,6 @@
 //! `verdic prove`: invariants for any number of nodes.
 
+mod bugs;
 mod by_hand;
 mod cache;
 mod certificates;
@@ -36,14 +37,15 @@ use validation::validate_proofs;
 use verdi_core::{ColdSort, PacketStore};
 use verdi_hir::hir::{Check, Members, NetworkId};
 use verdi_prove::{
-    ExternalSolvers, SearchOptions, Subject, Timing, Translation, Work, is_within, sizes, uses_packet_order,
+    ExternalSolvers, Obstacle, SearchOptions, Subject, Timing, Translation, Work, is_within, sizes,
+    uses_packet_order,
 };
 use watch::Watch;
 
 pub use certificates::Certified;
 pub(crate) use claims::prove_claims;
-pub(crate) use report::listed;
 pub use report::{Counterexample, NamedArguments, ProofReport, ProofRow, ProofVerdict};
+pub(crate) use report::{listed, split_refusal};
 pub use skipped::{SkippedClaim, skipped_claims};
 pub use solvers::SolverChoice;
 pub use transformed::prove_generic;
@@ -135,9 +137,10 @@ fn prove_goal<'g, 'a>(
     options: &ProveOptions,
     watch: &Watch<'_>,
 ) -> anyhow::Result<Vec<(&'g Target<'a>, ProofReport)>> {
-    let attempt = |target: &'g Target<'a>, hints: &[String]| {
+    let attempt = |target: &'g Target<'a>, hints: &[String], is_searched: bool| {
         let mut with_hints = target.clone();
         with_hints.hints = hints.to_vec();
+        with_hints.is_searched = is_searched;
         Ok((target, with_solvers(session, options, watch, |prover| prove(prover, &with_hints))?))
     };
     let is_searched = !options.skips_search && options.claim.is_none() && !goal.variants.is_empty();
@@ -146,17 +149,28 @@ fn prove_goal<'g, 'a>(
     if goal.is_switched
         || is_searched && is_declared && is_violated_if_switched(session, &goal.general, watch)
     {
-        return goal.variants.iter().map(|variant| attempt(variant, &hints)).collect();
+        return goal.variants.iter().map(|variant| attempt(variant, &hints, false)).collect();
     }
-    let (target, mut general) = attempt(&goal.general, &hints)?;
+    let (target, mut general) = attempt(&goal.general, &hints, false)?;
     let is_done = general.properties.iter().all(|row| row.is_proved() || !goal.general.wants(&row.name))
         && !general.claims.iter().any(ProofRow::is_open);
     if is_done || general.shows_bug() || general.stopped.is_some() {
         return Ok(vec![(target, general)]);
     }
     let hints = if general.found.is_empty() { &hints } else { &general.found };
-    let reports: Vec<_> =
-        goal.variants.iter().map(|variant| attempt(variant, hints)).collect::<anyhow::Result<_>>()?;
+    let mut reports = Vec::new();
+    for variant in &goal.variants {
+        let is_claimed = goal.general.claimed.as_ref() == Some(&variant.arguments);
+        // An invariant that is false for other arguments was left out of that search.
+        let is_same_search = is_claimed && general.unprovable.is_empty() && general.counterexample.is_none();
+        reports.push(match general.found_for_claimed.as_ref().filter(|_| is_same_search) {
+            Some(found) => {
+                let (target, report) = attempt(variant, found, true)?;
+                (target, ProofReport { search: general.search, ..report })
+            }
+            None => attempt(variant, hints, false)?,
+        });
+    }
     // A run that rules out a proof for all arguments says nothing of those of another check.
     if reports.iter().any(|(_, report)| report.decides_more_than(&general) || !general.unprovable.is_empty())
     {
@@ -321,7 +335,8 @@ fn prove_directly(
     let Prover { session, options, external, watch } = prover;
     let network = &session.program.networks[target.network];
     let system = &session.program.systems[target.system];
-    let mut report = ProofReport { notes, ..ProofReport::new(&system.name, system.span, &network.name) };
+    let empty = ProofReport::new(&system.name, system.span, &network.name);
+    let mut report = ProofReport { notes, ..empty.clone() };
     let violated = if options.skips_search {
         BTreeSet::new()
     } else {
@@ -341,7 +356,17 @@ fn prove_directly(
         .transpose()?
         .filter(|known| !known.is_empty())
         .unwrap_or_else(|| target.hints.clone());
+    let on_blame = |blamed: &[(SmolStr, Obstacle)]| {
+        // The attempt for all arguments has shown them.
+        if !target.is_searched {
+            let arguments = arguments_text(session, target.system, arguments);
+            watch.blame(&session.files, ProofReport { arguments, ..empty.clone() }, blamed);
+        }
+    };
     let search = SearchOptions {
+        only_remembers: target.is_searched,
+        claimed: target.claimed.as_ref(),
+        on_blame: &on_blame,
         check: target.check,
         network: target.network,
         extend: &extend,
@@ -367,6 +392,7 @@ fn prove_directly(
         }
         Ok(proof) => {
             (report.found, report.search) = (proof.found, proof.search);
+            report.found_for_claimed = proof.found_for_claimed;
             let properties = proof.properties.into_iter();
             report.properties.extend(properties.map(|property| row(&property.name, property.outcome.into())));
         }

@@ -34,7 +34,7 @@ pub use junit::junit;
 pub use ladder::{ladder_json, ladder_text};
 pub use mermaid::mermaid;
 pub use progress::{progress_lines, progress_text};
-pub use proof::{proofs_json, proofs_text, skipped_json, skipped_text};
+pub use proof::{blame_text, proofs_json, proofs_text, skipped_json, skipped_text};
 pub use report_json::report_json;
 pub use report_text::{check_text, heading, sign, summary_line, test_text};
 pub use run_text::{run_text, run_title};

@@ -1,5 +1,6 @@
 //! Callbacks for results as they come.
 
+use crate::prove::ProofReport;
 use crate::results::{CheckReport, TestReport};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
@@ -37,6 +38,12 @@ pub trait Reporter {
     /// It goes on, and has come so far. Called once a second.
     fn still_working(&mut self, progress: &str) {
         let _ = progress;
+    }
+
+    /// Steps violate some invariants of a proof that goes on. The report has only their rows, and holds until
+    /// the next call of [`Self::done`].
+    fn blamed(&mut self, files: &Files, report: &ProofReport) {
+        let _ = (files, report);
     }
 
     /// A search has ended.

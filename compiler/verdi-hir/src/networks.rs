@@ -2,6 +2,7 @@
 //!
 //! A command may replace the network of a check, so these questions are asked when the check runs.
 
+mod down_nodes;
 mod downtime;
 mod halting;
 mod queues;

@@ -65,6 +65,8 @@ pub struct Request<'r> {
     pub invariants: &'r [&'r Code],
     /// The positions of those that matter. The others only help.
     pub wanted: &'r [usize],
+    /// The positions of those that are known to have no proof. They are neither tried nor assumed.
+    pub given_up: &'r [usize],
     /// A hint for some first ones.
     pub uses: &'r [Uses],
     /// All are given up as soon as fewer of these than so many are left.
@@ -142,7 +144,7 @@ pub(crate) fn prove_with(
     request: Request<'_>,
     refines: Option<OfStep<'_>>,
 ) -> Result<Proof, Refusal> {
-    let Request { invariants, wanted, uses, least, retries, with_conditions } = request;
+    let Request { invariants, wanted, given_up, uses, least, retries, with_conditions } = request;
     let place = Rc::new(Cell::new(problem.system.span));
     let proof = with_store(|| {
         if problem.system.members.proof.as_ref().is_some_and(|proof| !proof.is_sketch) {
@@ -182,7 +184,7 @@ pub(crate) fn prove_with(
             Err(step) => Verdict::Open(step.map(|at| steps[at].title.clone())),
         };
         let induction = Induction { problem, requirements, steps, values: &values, uses, retries };
-        let checked = induction.proved(wanted, least);
+        let checked = induction.proved(wanted, given_up, least);
         let proved = Vec::from_iter((0..checked.len()).filter(|at| checked[*at].is_ok()));
         let refines = goals.map_or(Err(None), |goals| induction.implies(&proved, &goals));
         let mut verdicts: Vec<Verdict> = checked.into_iter().map(verdict).collect();
@@ -204,7 +206,7 @@ pub(crate) fn routes_of(translator: &Translator<'_>, worlds: &[World], steps: &[
             (&Vec::from_iter((0..worlds.len()).map(with_known)), &translator.requirements);
         let problem = Problem { external: &ExternalSolvers::default(), work, ..translator.problem };
         let checked =
-            Induction { problem, requirements, steps, values, uses: &[], retries: false }.proved(&[], 0);
+            Induction { problem, requirements, steps, values, uses: &[], retries: false }.proved(&[], &[], 0);
         let proved =
             |values: &Vec<Term>| all(values.iter().zip(&checked).filter(|it| it.1.is_ok()).map(|it| *it.0));
         Vec::from_iter(values.iter().map(proved))
@@ -248,10 +250,11 @@ type Checked = Result<Vec<Refuted>, Option<usize>>;
 
 impl Induction<'_> {
     /// Checks each invariant. When one fails, the others are proved again without it. See [`Request`].
-    fn proved(&self, wanted: &[usize], least: usize) -> Vec<Checked> {
+    fn proved(&self, wanted: &[usize], given_up: &[usize], least: usize) -> Vec<Checked> {
         let count = self.values[0].len();
         let mut left: Vec<usize> =
             wanted.iter().copied().chain((0..count).filter(|at| !wanted.contains(at))).collect();
+        left.retain(|at| !given_up.contains(at));
         let (mut refuted, mut failed) = (vec![BTreeMap::new(); self.steps.len()], BTreeMap::new());
         let (mut step, mut unchecked) = (0, self.steps.len());
         while unchecked > 0 && wanted.iter().filter(|at| left.contains(at)).count() >= least {

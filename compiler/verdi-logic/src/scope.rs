@@ -21,6 +21,7 @@ use crate::solver::work::Work;
 use crate::translate::{Step, Translator, World};
 use reading::Literals;
 use std::collections::BTreeSet;
+use std::ops::Range;
 use verdi_core::Value;
 
 /// How large a world may be.
@@ -44,6 +45,24 @@ const SIZES: [Size; 5] = [
     Size { nodes: 3, values: 3, least: -1, constants: 4 },
     Size { nodes: 5, values: 4, least: -2, constants: 2 },
 ];
+
+/// Which examples are looked for.
+#[derive(Clone, Debug)]
+pub struct Sought {
+    /// Positions among the sizes of worlds, which grow.
+    pub sizes: Range<usize>,
+    /// Whether one is wanted for each condition that has a small one, and not only for the first.
+    pub is_for_each: bool,
+}
+
+impl Sought {
+    /// Worlds with up to two nodes of a kind. A search of these takes milliseconds.
+    pub const SMALL: Range<usize> = 0..2;
+    /// Those with three.
+    pub const MEDIUM: Range<usize> = 2..3;
+    /// All that can be searched.
+    pub const ALL: Range<usize> = 0..SIZES.len();
+}
 
 impl Size {
     fn scope(self, literals: &Literals) -> Scope {
@@ -95,29 +114,41 @@ pub(crate) struct Condition<'w> {
     pub(crate) step: &'w Step,
 }
 
-/// What `confirm` makes of the first example of some conditions that it accepts. Smaller ones come first.
+/// What `confirm` makes of the examples that it accepts, each with the position of its condition. Smaller
+/// ones come first.
 pub(crate) fn find<T>(
     translator: &Translator<'_>,
     conditions: &[Condition<'_>],
+    sought: &Sought,
     work: &Work<'_>,
     confirm: &mut dyn FnMut(&Example) -> Option<T>,
-) -> Option<T> {
+) -> Vec<(usize, T)> {
     let formulas: Vec<Term> = conditions.iter().flat_map(|it| it.formulas.iter().copied()).collect();
     let literals = Literals::of(translator, &formulas);
-    SIZES.into_iter().take_while(|_| !work.is_exhausted()).find_map(|size| {
-        let scope = size.scope(&literals);
+    let most = if sought.is_for_each { conditions.len() } else { 1 };
+    let mut found: Vec<(usize, T)> = Vec::new();
+
+    for size in sought.sizes.clone() {
+        if found.len() == most || !found.is_empty() && size >= Sought::SMALL.end || work.is_exhausted() {
+            break;
+        }
+        let scope = SIZES[size].scope(&literals);
         work.afresh().with_at_most(WORK_OF_SOLVER, |solving| {
-            let found = work.with_at_most(WORK_OF_UNFOLDING, |unfolding| {
-                let unfolder = catching(|| Unfolder::new(translator, &scope, unfolding)).ok()?;
+            work.with_at_most(WORK_OF_UNFOLDING, |unfolding| {
+                let Ok(unfolder) = catching(|| Unfolder::new(translator, &scope, unfolding)) else { return };
                 let mut search =
                     Search { translator, literals: &literals, unfolder, sat: Sat::default(), solving };
-                let mut conditions = conditions.iter().take_while(|_| !solving.is_exhausted());
-                conditions.find_map(|condition| catching(|| search.confirmed(condition, confirm)).ok()?)
+                for (at, condition) in conditions.iter().enumerate() {
+                    if found.len() < most && !solving.is_exhausted() && found.iter().all(|it| it.0 != at) {
+                        let confirmed = catching(|| search.confirmed(condition, confirm)).ok().flatten();
+                        found.extend(confirmed.map(|it| (at, it)));
+                    }
+                }
             });
             work.add(if solving.is_exhausted() { WORK_OF_SOLVER } else { 0 });
-            found
-        })
-    })
+        });
+    }
+    found
 }
 
 /// The search for examples in one scope.

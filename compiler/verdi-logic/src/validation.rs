@@ -18,8 +18,8 @@ use crate::Problem;
 use crate::logic::{Head, Term, scratch, with_store};
 use crate::solver::refutes;
 use crate::solver::work::Work;
-use crate::transformer::AnySubject;
-use crate::translate::{Loop, Step, Translator, World};
+use crate::transformer::{AnySubject, Loop};
+use crate::translate::{Step, Translator, World};
 use crate::value::{Part, Value};
 use instance::{Drawing, Encoded, Encoding};
 use model::Model;
@@ -241,7 +241,7 @@ impl Comparison<'_> {
             Some(Answer::of_any(cases.map(|(mut own, step)| {
                 let mut left = Vec::new();
                 for noted in &step.0.notes.loops {
-                    match (own.ground(noted.when, &[]), effects, noted.what) {
+                    match (own.ground(noted.when, &[]), effects, noted.what.kind) {
                         (Term::FALSE, ..) => {}
                         (Term::TRUE, Some(effects), Loop::Effects(field)) => {
                             left.extend(self.encoding.effects(effects, field))

@@ -12,8 +12,9 @@ use verdi_diagnostics::{Diagnostic, Files};
 use verdi_driver::commands::{check_all, ladder_all};
 use verdi_driver::internal::on_large_stack;
 use verdi_driver::options::CheckOptions;
-use verdi_driver::prove::{ProveOptions, proofs_exit, prove_all};
+use verdi_driver::prove::{ProofReport, ProveOptions, proofs_exit, prove_all};
 use verdi_driver::render::{count_json, ladder_json, proofs_json, report_json};
+use verdi_driver::report::Exit;
 use verdi_driver::report::Ladder;
 use verdi_driver::walk::run_of_row;
 use verdi_driver::{CommandResult, Reporter, Session};
@@ -192,6 +193,10 @@ impl Reporter for Follower<'_> {
         let mut progress = progress_json(stats);
         progress["title"] = title.into();
         (self.on_progress)(progress);
+    }
+
+    fn blamed(&mut self, files: &Files, report: &ProofReport) {
+        (self.on_progress)(proofs_json(files, std::slice::from_ref(report), Exit::Inconclusive));
     }
 
     fn advise(&mut self, text: &str) {

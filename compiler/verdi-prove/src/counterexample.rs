@@ -5,28 +5,82 @@ mod refinement;
 mod replay;
 mod shown;
 
-use crate::options::SearchOptions;
+use crate::options::{OnBlame, SearchOptions};
 use crate::outcome::{Obstacle, Outcome, Proof, PropertyProof};
 use crate::structure::{Declared, invariants};
 use crate::subject::Subject;
 use replay::Claim;
-use std::collections::BTreeMap;
-use verdi_logic::scope::{Failures, with_failures};
+use smol_str::SmolStr;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+use verdi_logic::scope::{Failures, Sought, with_failures};
 use verdi_logic::transformer::Runnable;
 
 /// The part of the work of a proof that this may take.
 const SHARE: f64 = 0.15;
 
-/// Gives each invariant that is not proved its obstacle.
-pub(crate) fn explain(subject: Subject<'_>, search: Option<SearchOptions<'_>>, proof: &mut Proof) {
+/// By the names of the invariants.
+pub(crate) type Obstacles = BTreeMap<SmolStr, Obstacle>;
+
+/// What small worlds show at once: the `open` invariants that a step violates although all others hold, and
+/// those that rest on them. The former are reported as soon as they are known.
+pub(crate) fn blame(
+    subject: Subject<'_>,
+    transformer: Option<&Runnable<'_>>,
+    open: &[&str],
+    on_blame: OnBlame<'_>,
+) -> Obstacles {
+    let blamed = with_search(subject, transformer, open, |mut search| {
+        if search.add_causes(Sought::SMALL) || search.add_causes(Sought::MEDIUM) {
+            let causes = search.found.iter().map(|(at, it)| (search.declared[*at].name.clone(), it.clone()));
+            on_blame(&Vec::from_iter(causes));
+        }
+        search.add_consequences(Sought::SMALL);
+        search.obstacles()
+    });
+    blamed.unwrap_or_default()
+}
+
+/// Gives each invariant that is not proved its obstacle. What was `blamed` stands, unless more is known now.
+pub(crate) fn explain(
+    subject: Subject<'_>,
+    search: Option<SearchOptions<'_>>,
+    mut blamed: Obstacles,
+    proof: &mut Proof,
+) {
     let is_open = |it: &&mut PropertyProof| !matches!(it.outcome, Outcome::Proved);
     let open: Vec<&mut PropertyProof> = proof.properties.iter_mut().filter(is_open).collect();
-    if open.is_empty() {
-        return;
+    let names: Vec<&str> = open.iter().map(|it| it.name.as_str()).collect();
+    let is_known = proof.found.is_empty() && names.iter().all(|name| blamed.contains_key(*name));
+    if !names.is_empty() && !is_known && !subject.work.is_stopped() {
+        let later = obstacles_with(subject, search, &proof.found, &names);
+        // If the work has run out, the causes may be missing.
+        if later.values().any(|it| matches!(it, Obstacle::Step(_))) || !subject.work.is_stopped() {
+            blamed.retain(|_, _| proof.found.is_empty());
+            blamed.extend(later);
+        }
     }
+
+    for obstacle in blamed.values_mut() {
+        if let Obstacle::RestsOn(causes) = obstacle {
+            causes.retain(|cause| names.contains(&cause.as_str()));
+        }
+    }
+    blamed.retain(|_, obstacle| !matches!(obstacle, Obstacle::RestsOn(causes) if causes.is_empty()));
+    for property in open {
+        property.outcome = Outcome::Open(blamed.remove(&property.name).map(Box::new));
+    }
+}
+
+fn obstacles_with(
+    subject: Subject<'_>,
+    search: Option<SearchOptions<'_>>,
+    found: &[String],
+    open: &[&str],
+) -> Obstacles {
     // The world before a step has the invariants that were found, too.
-    let extended = search.filter(|_| !proof.found.is_empty());
-    let extended = extended.and_then(|search| Some(((search.extend)(&proof.found)?, search.network)));
+    let extended = search.filter(|_| !found.is_empty());
+    let extended = extended.and_then(|search| Some(((search.extend)(found)?, search.network)));
     let with_found = extended.as_ref().and_then(|(program, network)| {
         Some(Subject {
             program,
@@ -35,45 +89,52 @@ pub(crate) fn explain(subject: Subject<'_>, search: Option<SearchOptions<'_>>, p
             ..subject
         })
     });
-    let names: Vec<&str> = open.iter().map(|it| it.name.as_str()).collect();
-    let obstacles = obstacles(with_found.unwrap_or(subject), None, &names);
-    for (property, obstacle) in open.into_iter().zip(obstacles) {
-        property.outcome = Outcome::Open(obstacle.map(Box::new));
-    }
+    obstacles(with_found.unwrap_or(subject), None, open)
 }
 
-/// One for each invariant that is `open`, unless the work is used up.
+/// One for each invariant that is `open`, unless the work is used up. Some are of others that these rest on.
 pub(crate) fn obstacles(
     subject: Subject<'_>,
     transformer: Option<&Runnable<'_>>,
     open: &[&str],
-) -> Vec<Option<Obstacle>> {
-    let declared = invariants(&subject.system.members);
-    let open: Vec<usize> =
-        (0..declared.len()).filter(|at| open.contains(&declared[*at].name.as_str())).collect();
-    with_search(subject, transformer, |search| search.run(&open)).unwrap_or_default()
+) -> Obstacles {
+    let search = |mut search: Search<'_>| {
+        // Large worlds take much of the work, so all that small ones show is found first.
+        search.add_causes(Sought::SMALL);
+        search.add_consequences(Sought::SMALL);
+        search.add_consequences(Sought::ALL);
+        search.with_undecided()
+    };
+    open.first().and_then(|_| with_search(subject, transformer, open, search)).unwrap_or_default()
 }
 
 /// A step of a transformer that its subject cannot follow, from a world with all invariants.
-pub(crate) fn obstacle_to_refinement(subject: Subject<'_>, transformer: &Runnable<'_>) -> Option<Obstacle> {
-    let violation = with_search(subject, Some(transformer), |search| {
+pub(crate) fn obstacle_to_refinement(
+    subject: Subject<'_>,
+    transformer: &Runnable<'_>,
+    sizes: Range<usize>,
+) -> Option<Obstacle> {
+    let mut found = with_search(subject, Some(transformer), &[], |search| {
         let all = Vec::from_iter(0..search.declared.len());
         let claim = search.claim(&all);
-        search.failures.counterexample(all.len(), &all, &mut |it| refinement::misfit_in(&claim, it))
-    });
-    Some(Obstacle::Step(Box::new(violation??)))
+        let sought = Sought { sizes, is_for_each: false };
+        search.failures.counterexamples(all.len(), &all, &sought, &mut |it| refinement::misfit_in(&claim, it))
+    })?;
+    Some(Obstacle::Step(Box::new(found.pop()?.1)))
 }
 
 /// Runs a search with its share of the work. `None` if the system cannot be translated within that.
 fn with_search<T>(
     subject: Subject<'_>,
     transformer: Option<&Runnable<'_>>,
+    open: &[&str],
     run: impl FnOnce(Search<'_>) -> T,
 ) -> Option<T> {
     let declared = &invariants(&subject.system.members);
     let codes: Vec<_> = declared.iter().map(|it| it.code).collect();
+    let open = &Vec::from_iter((0..declared.len()).filter(|at| open.contains(&declared[*at].name.as_str())));
     let search = |failures: &Failures<'_>| {
-        run(Search { subject, transformer, declared, failures, found: BTreeMap::new() })
+        run(Search { subject, transformer, declared, open, failures, found: BTreeMap::new() })
     };
     subject.work.afresh().with_share(SHARE, |work| {
         let any = transformer.map(|it| it.any);
@@ -86,43 +147,103 @@ struct Search<'s> {
     /// Given if the system is a transformer around any subject.
     transformer: Option<&'s Runnable<'s>>,
     declared: &'s [Declared<'s>],
+    /// The positions of the invariants that are to be explained.
+    open: &'s [usize],
     failures: &'s Failures<'s>,
     /// By the positions of the invariants.
     found: BTreeMap<usize, Obstacle>,
 }
 
 impl Search<'_> {
-    /// The world before a step has as many invariants as possible: all at first, and then those for which no step is known.
-    fn run(mut self, open: &[usize]) -> Vec<Option<Obstacle>> {
-        let others: Vec<usize> = (0..self.declared.len()).filter(|at| !open.contains(at)).collect();
-        while !open.iter().all(|at| self.found.contains_key(at)) && (self.add(open) || self.add(&others)) {}
-        let undecided = |goal: usize| {
-            let step = self.failures.undecided(goal, &self.assumed(goal))?.to_owned();
-            Some(Obstacle::Undecided { invariant: self.declared[goal].name.clone(), step })
-        };
-        let own: Vec<Option<Obstacle>> =
-            open.iter().map(|at| self.found.get(at).cloned().or_else(|| undecided(*at))).collect();
-        if own.iter().all(Option::is_some) {
-            return own;
-        }
-        // Those that no step breaks rest on another one.
-        let other = own.iter().flatten().find(|it| matches!(it, Obstacle::Undecided { .. })).cloned();
-        own.into_iter().map(|it| it.or_else(|| other.clone())).collect()
+    /// Tests each open invariant against each step, from worlds with all others. Returns whether any fails.
+    fn add_causes(&mut self, sizes: Range<usize>) -> bool {
+        let sought = Sought { sizes, is_for_each: true };
+        let found =
+            Vec::from_iter(self.open.iter().filter_map(|at| Some((*at, self.obstacle(*at, &sought)?))));
+        self.found.extend(found);
+        !self.found.is_empty()
     }
 
-    /// Looks for a step for each of some invariants that has none yet. Returns whether there is any.
-    fn add(&mut self, goals: &[usize]) -> bool {
-        let step = |goal: &usize| {
-            let assumed = self.assumed(*goal);
-            let claim = self.claim(&assumed);
-            let violation =
-                self.failures.counterexample(*goal, &assumed, &mut |it| claim.refuted_by(*goal, it))?;
-            Some((*goal, Obstacle::Step(Box::new(violation))))
-        };
-        let found: Vec<_> = goals.iter().filter(|at| !self.found.contains_key(at)).filter_map(step).collect();
-        let is_new = !found.is_empty();
-        self.found.extend(found);
-        is_new
+    /// Finds the invariants that fail without those which have failed. Those that are not open come last.
+    fn add_consequences(&mut self, sizes: Range<usize>) {
+        let sought = Sought { sizes, is_for_each: false };
+        let others = Vec::from_iter((0..self.declared.len()).filter(|at| !self.open.contains(at)));
+        let mut goals = self.open;
+        let mut has_tried_others = false;
+
+        while !self.open.iter().all(|at| self.found.contains_key(at)) {
+            let count = self.found.len();
+            for goal in goals {
+                if !self.found.contains_key(goal) {
+                    self.found.extend(self.obstacle(*goal, &sought).map(|it| (*goal, it)));
+                }
+            }
+            if self.found.len() > count {
+                goals = self.open;
+                has_tried_others = false;
+            } else if std::mem::replace(&mut has_tried_others, true) {
+                break;
+            } else {
+                goals = &others;
+            }
+        }
+    }
+
+    /// A step that violates an invariant, or the open ones with such steps that it is found to rest on.
+    fn obstacle(&self, goal: usize, sought: &Sought) -> Option<Obstacle> {
+        let assumed = self.assumed(goal);
+        let claim = self.claim(&assumed);
+        let found =
+            self.failures.counterexamples(goal, &assumed, sought, &mut |it| claim.refuted_by(goal, it));
+        let (titles, violations): (Vec<String>, Vec<_>) = found.into_iter().unzip();
+        let mut violation = violations.into_iter().next()?;
+        let failure = violation.failure.as_mut()?;
+
+        let mut causes = BTreeSet::new();
+        for (at, obstacle) in self.found.iter().filter(|(at, _)| self.open.contains(at)) {
+            let name = self.declared[*at].name;
+            match obstacle {
+                _ if !failure.excluded_by.contains(name) || !self.may_rest_on(goal, *at) => {}
+                Obstacle::RestsOn(further) => causes.extend(further),
+                _ => _ = causes.insert(name),
+            }
+        }
+        if !causes.is_empty() {
+            return Some(Obstacle::RestsOn(causes.into_iter().cloned().collect()));
+        }
+
+        // Otherwise it rests on an invariant that is not open, and these steps are not to blame.
+        let is_cause = !self
+            .found
+            .keys()
+            .any(|at| self.may_rest_on(goal, *at) && failure.excluded_by.contains(self.declared[*at].name));
+        for title in titles.into_iter().filter(|_| is_cause) {
+            if !failure.steps.contains(&title) {
+                failure.steps.push(title);
+            }
+        }
+        Some(Obstacle::Step(Box::new(violation)))
+    }
+
+    fn obstacles(&self) -> Obstacles {
+        self.found.iter().map(|(at, obstacle)| (self.declared[*at].name.clone(), obstacle.clone())).collect()
+    }
+
+    /// The obstacles, with one for each open invariant that no step violates if a condition is undecided.
+    fn with_undecided(&self) -> Obstacles {
+        let mut obstacles = self.obstacles();
+        let left = Vec::from_iter(self.open.iter().filter(|at| !self.found.contains_key(at)));
+        let undecided = Vec::from_iter(left.iter().map(|goal| {
+            let step = self.failures.undecided(**goal, &self.assumed(**goal))?.to_owned();
+            Some(Obstacle::Undecided { invariant: self.declared[**goal].name.clone(), step })
+        }));
+
+        // Those that no step breaks rest on another one.
+        let other = undecided.iter().flatten().next().cloned();
+        for (goal, own) in left.into_iter().zip(undecided) {
+            obstacles.extend(own.or_else(|| other.clone()).map(|it| (self.declared[*goal].name.clone(), it)));
+        }
+        obstacles
     }
 
     fn claim<'c>(&'c self, assumed: &'c [usize]) -> Claim<'c> {
@@ -130,9 +251,15 @@ impl Search<'_> {
         Claim { subject, transformer: self.transformer, declared: self.declared, assumed }
     }
 
-    /// An `inductive` invariant may rest only on others that are.
+    /// The world before a step has all invariants that have not failed, as far as they may help.
     fn assumed(&self, goal: usize) -> Vec<usize> {
-        let may_help = |at: &usize| self.declared[*at].inductive || !self.declared[goal].inductive;
-        (0..self.declared.len()).filter(|at| !self.found.contains_key(at)).filter(may_help).collect()
+        (0..self.declared.len())
+            .filter(|at| !self.found.contains_key(at) && self.may_rest_on(goal, *at))
+            .collect()
+    }
+
+    /// An `inductive` invariant may rest only on others that are.
+    fn may_rest_on(&self, goal: usize, other: usize) -> bool {
+        self.declared[other].inductive || !self.declared[goal].inductive
     }
 }

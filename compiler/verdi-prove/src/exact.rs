@@ -21,6 +21,8 @@ pub(crate) enum Effort {
 pub(crate) struct Query<'q> {
     /// Whether one matters, by its name.
     pub(crate) wanted: &'q dyn Fn(&str) -> bool,
+    /// The names of those that are known to have no proof.
+    pub(crate) given_up: &'q [&'q str],
     pub(crate) effort: Effort,
     /// See [`Request::uses`].
     pub(crate) uses: &'q [Uses],
@@ -65,7 +67,9 @@ impl Query<'_> {
     ) -> Result<Proof, Refusal> {
         let (Self { uses, with_conditions, .. }, no_solvers) = (self, ExternalSolvers::default());
         let invariants: Vec<_> = declared.iter().map(|it| it.code).collect();
-        let wanted: Vec<usize> = (0..declared.len()).filter(|at| (self.wanted)(declared[*at].name)).collect();
+        let (given_up, mut wanted): (Vec<usize>, Vec<usize>) =
+            (0..declared.len()).partition(|at| self.given_up.contains(&declared[*at].name.as_str()));
+        wanted.retain(|at| (self.wanted)(declared[*at].name));
         let (share, external, least) = match self.effort {
             Effort::Quick => (QUICK_SHARE, &no_solvers, wanted.len()),
             Effort::Full => (1.0, subject.external, wanted.len().min(1)),
@@ -73,6 +77,7 @@ impl Query<'_> {
         let request = Request {
             invariants: &invariants,
             wanted: &wanted,
+            given_up: &given_up,
             uses,
             least,
             retries: self.effort == Effort::Full,

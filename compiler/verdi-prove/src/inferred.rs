@@ -37,6 +37,7 @@ const TRIES: usize = 6;
 const PACKETS_MAX: u64 = 24;
 
 /// A proof of the declared invariants, and then of some that were found.
+#[derive(Clone)]
 pub(crate) struct Supported {
     pub(crate) proof: Proof,
     /// In Verdi. All of them are proved.
@@ -75,23 +76,78 @@ impl Supported {
     }
 }
 
-/// Looks for invariants with which more of the wanted ones are proved: those of an earlier proof, and then new ones.
-pub(crate) fn improve(
+/// The positions of the invariants that a query wants.
+fn goals_of(subject: Subject<'_>, query: Query<'_>) -> Vec<usize> {
+    let own = invariants(&subject.system.members);
+    (0..own.len()).filter(|at| (query.wanted)(own[*at].name)).collect()
+}
+
+/// Tries some invariants that an earlier proof has needed.
+pub(crate) fn remember(
+    best: &mut Supported,
+    remembered: &[String],
+    subject: Subject<'_>,
+    query: Query<'_>,
+    search: SearchOptions<'_>,
+) {
+    let is_readable = |text: &&String| (search.extend)(std::slice::from_ref(*text)).is_some();
+    let readable: Vec<String> = match remembered.is_empty() || (search.extend)(remembered).is_some() {
+        true => remembered.to_vec(),
+        false => remembered.iter().filter(is_readable).cloned().collect(),
+    };
+    if !readable.is_empty()
+        && let Some(proof) =
+            Supported::by(&readable, subject, Query { effort: Effort::Full, ..query }, search)
+    {
+        best.improve(proof, &goals_of(subject, query));
+    }
+}
+
+/// Searches with the claimed arguments, and then with all unless that has failed. Returns how it has ended,
+/// and what it has found for the former.
+pub(crate) fn improve_by_stages(
+    best: &mut Supported,
+    subject: Subject<'_>,
+    query: Query<'_>,
+    search: SearchOptions<'_>,
+) -> (SearchEnd, Option<Vec<String>>) {
+    let Some(arguments) = search.claimed else { return (improve(best, subject, query, search), None) };
+    let mut claimed = best.clone();
+    let end = improve(&mut claimed, Subject { arguments, ..subject }, query, search);
+
+    let goals = goals_of(subject, query);
+    let general = Vec::from_iter(claimed.found.iter().map(|text| with_parameters(text, subject, arguments)));
+    remember(best, &general, subject, query, search);
+    if general != claimed.found && best.count(&goals) < goals.len() {
+        remember(best, &claimed.found, subject, query, search);
+    }
+
+    let own = invariants(&subject.system.members);
+    let helped = Vec::from_iter(goals.into_iter().filter(|at| !own[*at].inductive));
+    let may_hold_for_all = claimed.count(&helped) == helped.len();
+    (if may_hold_for_all { improve(best, subject, query, search) } else { end }, Some(claimed.found))
+}
+
+/// An invariant with the names of parameters in the place of their arguments. 0 and 1 mostly mean themselves.
+fn with_parameters(text: &str, subject: Subject<'_>, arguments: &Arguments) -> String {
+    let parameter = |word: &str| {
+        let number = Value::Int(word.parse().ok().filter(|number| *number > 1)?);
+        let has_number =
+            |at: &usize| arguments.get(*at).and_then(|it| literal(&it.body)).as_ref() == Some(&number);
+        Some(subject.system.params[(0..subject.system.params.len()).find(has_number)?].name.as_str())
+    };
+    Vec::from_iter(text.split(' ').map(|word| parameter(word).unwrap_or(word))).join(" ")
+}
+
+/// Looks for new invariants with which more of the wanted ones are proved.
+fn improve(
     best: &mut Supported,
     subject: Subject<'_>,
     query: Query<'_>,
     search: SearchOptions<'_>,
 ) -> SearchEnd {
     let own = invariants(&subject.system.members);
-    let goals: Vec<usize> = (0..own.len()).filter(|at| (query.wanted)(own[*at].name)).collect();
-    let is_readable = |text: &&String| (search.extend)(std::slice::from_ref(*text)).is_some();
-    let remembered: Vec<String> = search.remembered.iter().filter(is_readable).cloned().collect();
-    if !remembered.is_empty()
-        && let Some(proof) =
-            Supported::by(&remembered, subject, Query { effort: Effort::Full, ..query }, search)
-    {
-        best.improve(proof, &goals);
-    }
+    let goals = goals_of(subject, query);
     // Nothing helps those that are `inductive`.
     let helped: Vec<usize> = goals.iter().copied().filter(|at| !own[*at].inductive).collect();
     if best.count(&helped) == helped.len() {

@@ -21,7 +21,7 @@ mod violation;
 
 pub use arguments::{Arguments, sizes, without_aliases};
 pub use instance::{small_check, with_other_switches};
-pub use options::{Extend, SearchOptions};
+pub use options::{Extend, OnBlame, SearchOptions};
 pub use outcome::{Obstacle, Outcome, Proof, PropertyProof, SearchEnd};
 pub use proof::{Certify, prove};
 pub use self_test::{Claimed, Limits, Refutation, Tested, self_test};

@@ -14,6 +14,8 @@ pub struct Proof {
     pub found: Vec<String>,
     /// How the search for them ended.
     pub search: SearchEnd,
+    /// What the search has found for the [claimed arguments](crate::SearchOptions::claimed), if it has run.
+    pub found_for_claimed: Option<Vec<String>>,
 }
 
 /// How the search for more invariants ended.
@@ -56,6 +58,8 @@ pub enum Outcome {
 pub enum Obstacle {
     /// A step would violate it, from a world that may not be reachable.
     Step(Box<Violation>),
+    /// No step is known to violate it while these invariants hold, and they have such a step.
+    RestsOn(Vec<SmolStr>),
     /// A condition has neither a proof nor a small counterexample.
     Undecided {
         /// This invariant, or one that it rests on. Empty for the refinement of a transformer.

@@ -4,7 +4,7 @@ mod attempt;
 mod search;
 
 use crate::exact::{Effort, ROUTES, certify_all};
-use crate::options::Extend;
+use crate::options::{Extend, OnBlame};
 use crate::outcome::{Obstacle, Outcome, SearchEnd};
 use crate::structure::{Declared, invariants};
 use crate::{Certify, ExternalSolvers, Refusal, Work};
@@ -26,6 +26,10 @@ pub struct TransformerTask<'t> {
     /// Reads the program with additional invariants at the end of the transformer. Without it, none are
     /// searched for.
     pub extend: Option<Extend<'t>>,
+    /// Whether a short search finds a bug. It is asked if the written invariants are not enough.
+    pub has_bug: &'t dyn Fn() -> bool,
+    /// Is called before the search for invariants, with the claims that a step violates.
+    pub on_blame: OnBlame<'t>,
     /// Whether an open claim gets the step that is in its way.
     pub explains: bool,
     /// Whether `refines` also claims that inputs and outputs are forwarded. It never does for a machine.
@@ -79,7 +83,8 @@ pub fn prove_transformer(
     let TransformerTask { program, transformer, both, .. } = task;
     let declared = &program.transformers[transformer];
     let (Some(from), Some(to)) = (both.or(declared.from), both.or(declared.to)) else {
-        let what = "a transformer that does not name its networks".to_owned();
+        let what = "a transformer that does not name its networks\nWrite `from A to B` after its parameters."
+            .to_owned();
         return Err(Refusal { span: declared.span, what });
     };
     match declared.machine {
@@ -129,7 +134,12 @@ fn around_system(
 ) -> Result<TransformerProof> {
     let prover = Prover { task, networks, with_conditions: certify.is_some() };
     let mut best = prover.attempt(task.program, Vec::new(), Effort::Full)?;
+    let is_complete = best.proof.refines.is_proved() && prover.open_invariants(&best).is_empty();
+    let has_bug = !is_complete && (task.has_bug)();
+    let prover = Prover { task: TransformerTask { explains: task.explains && !has_bug, ..task }, ..prover };
+    let blamed = task.extend.map(|_| prover.blame(&best)).unwrap_or_default();
     let search = match task.extend {
+        Some(_) if has_bug => SearchEnd::Complete,
         Some(extend) => search::improve(&mut best, prover, extend),
         None => SearchEnd::NotTried,
     };
@@ -143,7 +153,7 @@ fn around_system(
         certify_all(best.verdicts().chain(others).chain(forwards), certify);
     }
 
-    let (mut outcomes, mut refines) = prover.outcomes(&best);
+    let (mut outcomes, mut refines) = prover.outcomes(&best, blamed);
     if let Some(Verdict::Open(step)) = forwarding {
         refines = Outcome::Open(step.map(|step| Obstacle::Forwarding { step }.into()));
     }

@@ -50,6 +50,8 @@ pub struct Failure {
     pub fault: Option<String>,
     /// The invariants that are false before the step. The proof cannot use them.
     pub excluded_by: Vec<SmolStr>,
+    /// All steps after which the invariant was found to fail, in words such as "after `drop`".
+    pub steps: Vec<String>,
     /// Whether parts of the worlds are left out. They are as at the start.
     pub is_partial: bool,
 }

@@ -9,7 +9,8 @@ use std::time::{Duration, Instant};
 use verdi_diagnostics::render::{Paint, human_styled, wrap};
 use verdi_diagnostics::{Diagnostic, Files};
 use verdi_driver::Reporter;
-use verdi_driver::render::{check_text, progress_lines, progress_text, table_text, test_text};
+use verdi_driver::prove::ProofReport;
+use verdi_driver::render::{blame_text, check_text, progress_lines, progress_text, table_text, test_text};
 use verdi_driver::report::{CheckReport, TestReport};
 use verdi_explore::Stats;
 
@@ -65,6 +66,9 @@ pub(crate) struct ConsoleReporter<'a> {
     has_time_limit: bool,
     /// The notes that were shown since the last result.
     advice: Vec<String>,
+    began: Instant,
+    /// What is in the way of the current proof. It is shown only if that proof takes long.
+    blame: Option<String>,
     /// How many of the last lines of the terminal show progress.
     lines: usize,
     /// Warnings from before the searches, for the machine-readable reports.
@@ -82,6 +86,8 @@ impl<'a> ConsoleReporter<'a> {
             shown_at: None,
             has_time_limit: false,
             advice: Vec::new(),
+            began: Instant::now(),
+            blame: None,
             lines: 0,
             warnings: Vec::new(),
             has_failed: Arc::default(),
@@ -100,6 +106,13 @@ impl<'a> ConsoleReporter<'a> {
         self.show(&[]);
     }
 
+    fn show_blame(&mut self) {
+        if let Some(text) = self.blame.take() {
+            self.clear_line();
+            self.console.err(&text);
+        }
+    }
+
     /// Replaces the lines that show progress.
     fn show(&mut self, lines: &[String]) {
         let cleared = vec!["\r\x1b[2K"; std::mem::replace(&mut self.lines, lines.len())].join("\x1b[A");
@@ -115,7 +128,15 @@ impl verdi_wire::DriveReporter for ConsoleReporter<'_> {
 }
 
 impl Reporter for ConsoleReporter<'_> {
+    fn blamed(&mut self, files: &Files, report: &ProofReport) {
+        self.blame = (!self.is_quiet).then(|| blame_text(files, report, &self.console.err_style));
+        if self.began.elapsed() >= QUIET {
+            self.show_blame();
+        }
+    }
+
     fn still_working(&mut self, progress: &str) {
+        self.show_blame();
         match self.console.err_is_terminal {
             _ if self.is_quiet => {}
             true => self.working(progress),
@@ -169,6 +190,7 @@ impl Reporter for ConsoleReporter<'_> {
     fn done(&mut self) {
         self.clear_line();
         self.shown_at = None;
+        self.blame = None;
     }
 
     fn checked(&mut self, report: &CheckReport) {

@@ -26,7 +26,7 @@ fn prove_transformer_within(files: &[PathBuf], name: &str, work_max: Option<u64>
 }
 
 /// Whether the states are proved to refine. That is enough to carry over the invariants of a subject.
-fn refines(report: &ProofReport) -> bool {
+pub(super) fn refines(report: &ProofReport) -> bool {
     // It comes after the invariants.
     report.properties.last().is_some_and(|row| match &row.verdict {
         ProofVerdict::Inconclusive(Some(obstacle)) => matches!(**obstacle, Obstacle::Forwarding { .. }),
@@ -360,7 +360,7 @@ fn no_change_that_makes_a_transformer_wrong_is_proved() {
 }
 
 /// What is proved of a transformer `own` around any subject.
-fn prove_own(text: &str) -> ProofReport {
+pub(super) fn prove_own(text: &str) -> ProofReport {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("own.verdi");
     std::fs::write(&path, text).unwrap();
@@ -489,7 +489,7 @@ fn a_lift_that_reads_what_only_the_subject_has_is_refused() {
     ] {
         let text = FORWARD.replace("is Carry(body)]", &format!("is Carry(body) && {condition}]"));
         let report = prove_own(&format!("{functions}{text}"));
-        assert_eq!(report.refused.map(|it| it.1).as_deref(), Some(what));
+        assert!(report.refused.is_some_and(|it| it.1.starts_with(what)), "{what}");
     }
 }
 

@@ -353,6 +353,7 @@ fn proved(path: &std::path::Path) -> Vec<String> {
         let proof = verdi_logic::prove(
             problem,
             Request {
+                given_up: &[],
                 invariants: &invariants,
                 wanted: &[],
                 uses: &[],

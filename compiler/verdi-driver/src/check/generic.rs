@@ -5,7 +5,7 @@ use crate::session::{Session, stdlib};
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use verdi_core::Fairness;
-use verdi_hir::hir::{NetworkId, Program, Rule, Transformer, Ty};
+use verdi_hir::hir::{NetworkId, Program, Rule, SubjectTy, Transformer, Ty, Variant};
 
 /// The name of the file that contains the generated checks.
 const FILE: &str = "generic.verdi";
@@ -52,7 +52,7 @@ pub(crate) fn around_sample(
     let (name, network) = (&transformer.name, &session.program.networks[transformer.to?].name);
     let check = format!(
         "check \"sample\" {name}({subject}) {{\n  under {network}\n{}}}\n",
-        empty_domains(transformer)
+        domains(&session.program, transformer).0
     );
     let sample = with(files, imports(session, transformer, subject) + &check, &[], &[]);
     (!sample.has_errors()).then_some(sample)
@@ -81,6 +81,9 @@ fn with(others: &dyn FileSystem, text: String, files: &[PathBuf], needed: &[&str
 /// The rule that fires timers. It is fair, but needs a bound: it may fire forever.
 const TIMEOUT: &str = "timeout";
 
+/// The inputs of the check that has those of the transformer. At most one of them is for the subject.
+const WITH_OWN_INPUTS: u32 = 3;
+
 /// The text of the checks. Packets of the start and of inputs together would be too many worlds, so each have
 /// their own check.
 fn text(
@@ -99,30 +102,72 @@ fn text(
     // With two inputs, one can overtake the other. If the network has several kinds of faults, that would be too many
     // worlds.
     let inputs = if bounded.len() > 1 { 1 } else { 2 };
-    let mut checks = vec![("around", subject.to_owned(), inputs)];
+    let mut checks = vec![("around", subject.to_owned(), inputs, 1)];
     if !transformer.machine {
-        checks.push(("at the start of", format!("{subject}(greets: true)"), 0));
+        checks.push(("at the start of", format!("{subject}(greets: true)"), 0, 1));
     }
+
+    // Its own inputs must not take the place of the subject's, so they have a check without faults.
+    let (domains, left_out) = domains(program, transformer);
+    if !transformer.machine && left_out.len() < transformer.members.inputs.len() {
+        checks.push(("with its own inputs, around", subject.to_owned(), WITH_OWN_INPUTS, 0));
+    }
+    let without =
+        if left_out.is_empty() { String::new() } else { format!(", without {}", left_out.join(", ")) };
 
     let name = &transformer.name;
     let mut text = String::new();
-    for (place, subject, inputs) in checks {
-        let _ = writeln!(text, "check \"{name} {place} the most general system\" {name}({subject}) {{");
+    for (place, subject, inputs, faults) in checks {
+        let _ =
+            writeln!(text, "check \"{name} {place} the most general system{without}\" {name}({subject}) {{");
         let _ = writeln!(text, "  under {}", program.networks[to].name);
-        for (rule, limit) in of_inputs.iter().map(|it| (it, inputs)).chain(bounded.iter().map(|it| (it, 1))) {
+        let others = bounded.iter().map(|it| (it, if it.name == TIMEOUT { 1 } else { faults }));
+        for (rule, limit) in of_inputs.iter().map(|it| (it, inputs)).chain(others) {
             let _ = writeln!(text, "  bound {} <= {limit}", rule.name);
         }
-        text += &empty_domains(transformer);
+        if inputs == WITH_OWN_INPUTS {
+            text += "  bound input Go <= 1\n";
+        }
+        text += &domains;
         let _ = writeln!(text, "  refines {subject} under {}\n}}", program.networks[from].name);
     }
     text
 }
 
-/// The clauses that leave out those inputs of a transformer that have fields.
-fn empty_domains(transformer: &Transformer) -> String {
-    let fields =
-        transformer.members.inputs.iter().filter_map(|input| Some((&input.name, &input.fields.first()?.0)));
-    fields.map(|(input, field)| format!("  domain {input}.{field} = []\n")).collect()
+/// The clauses with the values for the inputs of a transformer, and the names of the inputs that get none.
+/// Those of a replicated machine would make too many worlds.
+fn domains<'t>(program: &Program, transformer: &'t Transformer) -> (String, Vec<&'t str>) {
+    let mut clauses = String::new();
+    let mut left_out = Vec::new();
+    for Variant { name, fields, .. } in &transformer.members.inputs {
+        let given = fields.iter().map(|(field, ty)| {
+            let values = match ty {
+                _ if transformer.machine => return None,
+                _ if is_enumerable(program, ty) => return Some(String::new()),
+                Ty::Int => "[0, 1, 2]",
+                Ty::Str => r#"["a", "b"]"#,
+                Ty::Duration => "[1s]",
+                _ => return None,
+            };
+            Some(format!("  domain {name}.{field} = {values}\n"))
+        });
+        clauses += &given.collect::<Option<String>>().unwrap_or_else(|| {
+            left_out.push(name.as_str());
+            format!("  domain {name}.{} = []\n", fields[0].0)
+        });
+    }
+    (clauses, left_out)
+}
+
+/// Whether a check is certain to try all values of a type by itself.
+fn is_enumerable(program: &Program, ty: &Ty) -> bool {
+    match ty {
+        Ty::Bool | Ty::Node | Ty::Subject(SubjectTy::Node) => true,
+        Ty::Tuple(_) | Ty::Set(_) => ty.parts().all(|part| is_enumerable(program, part)),
+        Ty::Data(id, args) if Some(*id) == program.builtin.option => is_enumerable(program, &args[0]),
+        Ty::Data(id, _) => program.types[*id].ctors.iter().all(|ctor| ctor.fields.is_empty()),
+        _ => false,
+    }
 }
 
 /// Some files, and the generated one.

@@ -99,7 +99,7 @@ fn why_open(
         (_, Some((span, what))) => {
             let (line, _) = session.files.position(span.file, span.start);
             // In other reports, "cannot be proved yet" follows.
-            let what = what.trim_end_matches(',');
+            let what = super::split_refusal(what).0.trim_end_matches(',');
             format!("proofs do not support {what} (line {line} of {})", session.files.name(span.file))
         }
         (Some(proof), None) if proof.search == SearchEnd::TooLarge => {

@@ -38,6 +38,8 @@ pub struct ProofReport {
     pub search: SearchEnd,
     /// The invariants that the proofs need besides those of the system.
     pub found: Vec<String>,
+    /// Those that a search has found for the arguments of the check, if the report is for all arguments.
+    pub(super) found_for_claimed: Option<Vec<String>>,
     /// What cannot be translated in the system or the network, and where it is.
     pub refused: Option<(Span, String)>,
     /// The first run that was found.
@@ -86,6 +88,7 @@ impl ProofReport {
             states_only: None,
             search: SearchEnd::Complete,
             found: Vec::new(),
+            found_for_claimed: None,
             refused: None,
             counterexample: None,
             is_refuted: false,
@@ -266,6 +269,10 @@ impl ProofRow {
         matches!(self.verdict, ProofVerdict::Proved)
     }
 
+    pub(crate) fn obstacle(&self) -> Option<&Obstacle> {
+        if let ProofVerdict::Inconclusive(obstacle) = &self.verdict { obstacle.as_deref() } else { None }
+    }
+
     pub(crate) fn is_open(&self) -> bool {
         matches!(self.verdict, ProofVerdict::Inconclusive(_))
     }
@@ -316,6 +323,11 @@ pub struct Counterexample {
     pub row: Row,
     /// The arguments of the instance.
     pub arguments: NamedArguments,
+}
+
+/// What a [refusal](Refusal::what) is about, and what to write instead.
+pub(crate) fn split_refusal(what: &str) -> (&str, Option<&str>) {
+    what.split_once('\n').map_or((what, None), |(what, instead)| (what, Some(instead)))
 }
 
 /// Arguments as a check writes them.

@@ -1,7 +1,7 @@
 //! Which solvers a proof may use, and what a report says of them.
 
 use super::watch::Watch;
-use super::{ProofReport, ProofRow, ProofVerdict, ProveOptions, Prover};
+use super::{ProofReport, ProofRow, ProveOptions, Prover};
 use crate::session::Session;
 use anyhow::ensure;
 use verdi_prove::{ExternalSolvers, Obstacle, SmtSolver};
@@ -46,7 +46,7 @@ pub(super) fn with_solvers(
     let external = ExternalSolvers::new(solvers);
     let mut report = prove(Prover { session, options, external: &external, watch })?;
     report.solvers = external.trusted().into_iter().map(SmtSolver::name).collect();
-    let is_undecided = |row: &ProofRow| matches!(&row.verdict, ProofVerdict::Inconclusive(Some(it)) if matches!(**it, Obstacle::Undecided { .. }));
+    let is_undecided = |row: &ProofRow| matches!(row.obstacle(), Some(Obstacle::Undecided { .. }));
     if let Some(reason) = watch.stopped() {
         report.stopped = Some(reason);
         // The proofs that were asked for are those with certificates.

@@ -41,6 +41,10 @@ pub(super) struct Target<'a> {
     variant: Option<usize>,
     /// Invariants that were found under networks which allow all steps of this one.
     pub(super) hints: Vec<String>,
+    /// Whether a search has found these for its arguments, so that another would be in vain.
+    pub(super) is_searched: bool,
+    /// The arguments of its check, if it is for all arguments and has variants.
+    pub(super) claimed: Option<Arguments>,
     /// The properties to prove.
     properties: BTreeMap<SmolStr, Provable>,
     /// Whether its check expects one of them to be violated.
@@ -75,6 +79,8 @@ impl<'a> Target<'a> {
             variant: None,
             properties,
             hints: Vec::new(),
+            is_searched: false,
+            claimed: None,
             has_violated: false,
         }
     }
@@ -153,6 +159,7 @@ impl<'a> Goal<'a> {
         if variants.iter().all(|variant| variant.arguments.is_empty()) {
             variants.clear();
         }
+        general.claimed = (!variants.is_empty()).then(|| Arguments::of(program, &general.check.subject));
         let is_switched = variants.iter().any(|variant| {
             let mut checks = session.checks();
             checks.any(|check| {

@@ -1,5 +1,6 @@
 //! Transformed systems: what is proved of the subject holds for them, too, if the transformer is proved for any subject.
 
+use super::bugs::{add_bugs, find_bugs};
 use super::certificates::{Certified, with_certificates};
 use super::clocks::is_timeless;
 use super::instances::test_proofs;
@@ -14,6 +15,7 @@ use crate::reporter::Reporter;
 use crate::session::Session;
 use anyhow::bail;
 use smol_str::{SmolStr, format_smolstr};
+use std::cell::OnceCell;
 use verdi_hir::hir::{
     Check, Expr, ExprKind, NetworkId, Program, Property, PropertyKind, System, SystemId, Transformer,
     TransformerId,
@@ -21,8 +23,8 @@ use verdi_hir::hir::{
 use verdi_hir::visit::{TreeNode, preorder_with_calls};
 use verdi_logic::transformer::{carriers_of_inputs, without_timeouts};
 use verdi_prove::{
-    Extend, Limits, Outcome, Refusal, SearchEnd, Timing, TransformerProof, TransformerTask, Translation,
-    Work, is_within, prove_transformer, small_check, speaks_of_nodes,
+    Extend, Limits, Obstacle, Outcome, Refusal, SearchEnd, Timing, TransformerProof, TransformerTask,
+    Translation, Work, is_within, prove_transformer, small_check, speaks_of_nodes,
 };
 
 /// What the proof of a transformer carries over to a transformed system.
@@ -335,7 +337,9 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
         let own = super::by_hand::around_any_machine(prover, id)?.map(|(own, _)| own);
         return Ok(own.map_or(report, |own| ProofReport { system, ..own }));
     }
-    let (proof, certified) = prove_for_any(prover, id, Purpose::Report)?;
+    let bugs = OnceCell::new();
+    let find = || bugs.get_or_init(|| find_bugs(prover, transformer));
+    let (proof, certified) = prove_for_any(prover, id, Purpose::Report(&|| !find().is_empty()))?;
     report.certified = certified;
     let proof = match proof {
         Ok(proof) => proof,
@@ -344,6 +348,7 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
             let refines =
                 transformer.from.map(|from| claim_name(&transformer.subject, &program.networks[from].name));
             report.refuse(invariants.chain(refines), refusal);
+            add_bugs(&mut report, find());
             return Ok(report);
         }
     };
@@ -368,6 +373,9 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
     report.properties.extend(linearizable.map(|outcome| row((of_answers.clone(), outcome))));
     report.properties.push(row((of_states.clone(), refines)));
     report.states_only = transformer.machine.then(|| of_states.clone());
+    if report.properties.iter().any(ProofRow::is_open) {
+        add_bugs(&mut report, find());
+    }
     // The first check of the session is that of the transformer around the most general system.
     if let Some(check) = session.checks().next()
         && let Some(system) = program.system_of(&check.subject)
@@ -441,10 +449,10 @@ fn translation_of(session: &Session, id: TransformerId) -> Option<Translation<'_
 }
 
 /// Why a transformer is proved for any system.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Purpose {
-    /// For a report of its own, which says why a claim is open.
-    Report,
+#[derive(Clone, Copy)]
+enum Purpose<'p> {
+    /// For a report of its own, which says why a claim is open. See [`TransformerTask::has_bug`].
+    Report(&'p dyn Fn() -> bool),
     /// To carry over the proofs of a subject.
     Transfer,
     /// To carry them over under this network, which replaces both of its own.
@@ -455,7 +463,7 @@ enum Purpose {
 fn prove_for_any(
     prover: Prover<'_, '_>,
     id: TransformerId,
-    purpose: Purpose,
+    purpose: Purpose<'_>,
 ) -> anyhow::Result<(Result<TransformerProof, Refusal>, Option<Certified>)> {
     let Prover { session, options, external, watch } = prover;
     let program = &session.program;
@@ -467,13 +475,20 @@ fn prove_for_any(
     let extend: Extend<'_> = &|added| text.as_ref()?.reload(session, added);
     let stop = || watch.poll();
     let work = &Work::new(&stop).with_parts_of_at_most(options.work_max);
+    let has_bug = if let Purpose::Report(has_bug) = purpose { Some(has_bug) } else { None };
+    let on_blame = |blamed: &[(SmolStr, Obstacle)]| {
+        let system = format_smolstr!("{}({})", transformer.name, transformer.subject);
+        watch.blame(&session.files, ProofReport::new(&system, transformer.span, &network.into()), blamed);
+    };
     let task = TransformerTask {
+        on_blame: &on_blame,
         program,
         transformer: id,
         both,
         extend: text.is_some().then_some(extend),
-        explains: purpose == Purpose::Report && !options.skips_completion,
-        with_forwarding: purpose == Purpose::Report,
+        has_bug: has_bug.unwrap_or(&|| false),
+        explains: has_bug.is_some() && !options.skips_completion,
+        with_forwarding: has_bug.is_some(),
         external,
         work,
     };

@@ -1,18 +1,20 @@
 //! The budget and the progress of proofs.
 
-use super::ProveOptions;
+use super::{ProofReport, ProofRow, ProofVerdict, ProveOptions};
 use crate::limits::budget;
 use crate::numbers::show_size;
 use crate::reporter::Reporter;
+use smol_str::SmolStr;
 use std::cell::{Cell, RefCell};
 use std::time::Duration;
 use verdi_core::Span;
+use verdi_diagnostics::Files;
 use verdi_explore::{Stats, StopReason};
 use verdi_hir::hir::NetworkId;
 use verdi_logic::Findings;
 use verdi_machine::platform::Instant;
 use verdi_machine::{Budget, Meter, resident_bytes};
-use verdi_prove::{Assumed, SmtSolver};
+use verdi_prove::{Assumed, Obstacle, SmtSolver};
 
 /// How often progress is shown.
 const SHOW_EVERY: Duration = Duration::from_secs(1);
@@ -69,6 +71,16 @@ impl<'r> Watch<'r> {
             "this system is too large for the search for supporting invariants. Only the written invariants \
              are tried, which can take minutes. `verdic check` does not need to translate the system",
         );
+    }
+
+    /// Shows a report with a row for each claim that a step violates. See [`Reporter::blamed`].
+    pub(super) fn blame(&self, files: &Files, mut report: ProofReport, blamed: &[(SmolStr, Obstacle)]) {
+        for (name, obstacle) in blamed.iter().cloned() {
+            report
+                .properties
+                .push(ProofRow { name, verdict: ProofVerdict::Inconclusive(Some(obstacle.into())) });
+        }
+        self.reporter.borrow_mut().blamed(files, &report);
     }
 
     /// Changes what the next reports of progress say.

@@ -9,11 +9,12 @@ use crate::numbers::amount;
 use crate::options::Layer;
 use crate::prove::{
     Counterexample, NamedArguments, ProofReport, ProofRow, ProofVerdict, SkippedClaim, Unprovable, listed,
+    split_refusal,
 };
 use crate::report::Exit;
 use serde_json::{Value, json};
 use smol_str::SmolStr;
-use verdi_core::Span;
+use verdi_core::{ColdSort, Span};
 use verdi_diagnostics::Files;
 use verdi_diagnostics::render::{Paint, Style, printable, width, wrap};
 use verdi_explore::StopReason;
@@ -42,10 +43,32 @@ fn proof_text(files: &Files, report: &ProofReport, basis: Option<String>, style:
     let title = format!("{} under {}", report.subject(), report.surroundings());
     out.push_str(&format!("{}, {}\n", style.paint(Paint::Strong, &title), report.scope()));
     if let Some((span, what)) = &report.refused {
-        out.push_str(&format!("  {}\n", refusal(files, *span, what)));
+        out.push_str(&refusal(files, *span, what, "  ", style));
     }
+    out.push_str(&rows_text(files, report, style));
+    out + &closing_text(files, report, basis, style)
+}
+
+/// What is in the way of a proof that goes on.
+pub fn blame_text(files: &Files, report: &ProofReport, style: &Style) -> String {
+    let title = format!(
+        "{} under {} is not inductive as it is written. The proof goes on.",
+        report.subject(),
+        report.surroundings()
+    );
+    ascii_symbols(format!("{title}\n{}\n", rows_text(files, report, style)), style)
+}
+
+/// A row for each claim, with what is in its way. If some only rest on others, the causes come first.
+fn rows_text(files: &Files, report: &ProofReport, style: &Style) -> String {
+    let mut rows = Vec::from_iter(report.rows());
+    if rows.iter().any(|row| matches!(row.obstacle(), Some(Obstacle::RestsOn(_)))) {
+        rows.cold_sort_by_key(|row| !matches!(row.obstacle(), Some(Obstacle::Step(_))));
+    }
+
+    let mut out = String::new();
     let longest = report.rows().map(|row| width(&row.name)).max().unwrap_or(0);
-    for row in report.rows() {
+    for row in rows {
         let (mark, paint) = match &row.verdict {
             ProofVerdict::Proved => (if style.ascii { "+" } else { "✓" }, Paint::Good),
             ProofVerdict::Follows => ("~", Paint::Good),
@@ -54,7 +77,13 @@ fn proof_text(files: &Files, report: &ProofReport, basis: Option<String>, style:
         };
         let space = " ".repeat(longest - width(&row.name));
         let verdict = style.paint(paint, row.verdict.name());
-        let scope = if report.proves_states_only(row) { " for states only" } else { "" };
+        let scope = match row.obstacle() {
+            _ if report.proves_states_only(row) => " for states only".to_owned(),
+            Some(Obstacle::RestsOn(causes)) if report.why_unprovable(row).is_none() => {
+                format!("  rests on {}", Vec::from_iter(causes.iter().map(|it| format!("`{it}`"))).join(", "))
+            }
+            _ => String::new(),
+        };
         out.push_str(&format!("  {} {}{space}  {verdict}{scope}\n", style.paint(paint, mark), row.name));
         if let Some(unprovable) = report.why_unprovable(row) {
             lines(&mut out, &unprovable_text(report, unprovable), "      ", style);
@@ -63,14 +92,13 @@ fn proof_text(files: &Files, report: &ProofReport, basis: Option<String>, style:
         match &row.verdict {
             // It stands above.
             ProofVerdict::Refused(span, _) if report.refused.as_ref().is_some_and(|(at, _)| at == span) => {}
-            ProofVerdict::Refused(span, what) => {
-                out.push_str(&format!("      {}\n", refusal(files, *span, what)))
-            }
+            ProofVerdict::Refused(span, what) => out.push_str(&refusal(files, *span, what, "      ", style)),
             ProofVerdict::Inconclusive(Some(obstacle)) => match &**obstacle {
                 Obstacle::Step(violation) => out.push_str(&violation_text(files, violation, style)),
                 Obstacle::Undecided { invariant, step } => {
                     lines(&mut out, &undecided_text(&row.name, invariant, step), "      ", style);
                 }
+                Obstacle::RestsOn(_) => {}
                 Obstacle::Forwarding { step } => lines(&mut out, &forwarding_text(step), "      ", style),
             },
             ProofVerdict::Proved
@@ -79,6 +107,12 @@ fn proof_text(files: &Files, report: &ProofReport, basis: Option<String>, style:
             | ProofVerdict::Inconclusive(None) => {}
         }
     }
+    out
+}
+
+/// What the proofs of a report need and rest on, how the work has ended, and its runs.
+fn closing_text(files: &Files, report: &ProofReport, basis: Option<String>, style: &Style) -> String {
+    let mut out = String::new();
     report.notes.iter().for_each(|note| lines(&mut out, note, "  ", style));
     if !report.found.is_empty() {
         let count = report.found.len();
@@ -94,6 +128,7 @@ fn proof_text(files: &Files, report: &ProofReport, basis: Option<String>, style:
             out.push_str(&format!("    and {} more\n", count - FOUND_MAX));
         }
     }
+
     if let Some(basis) = basis {
         lines(&mut out, &format!("Proofs {basis}."), "  ", style);
     }
@@ -111,6 +146,7 @@ fn proof_text(files: &Files, report: &ProofReport, basis: Option<String>, style:
         };
         lines(&mut out, &note, "  ", style);
     }
+
     let end = match report.search {
         SearchEnd::Complete => None,
         SearchEnd::Limit => Some("The search for supporting invariants reached its limit."),
@@ -229,6 +265,9 @@ fn unprovable_json(unprovable: &Unprovable) -> Value {
 fn violation_text(files: &Files, violation: &Violation, style: &Style) -> String {
     let mut out = String::new();
     let failure = violation.failure.as_ref();
+    if let Some(steps) = failure.map(|it| &it.steps).filter(|it| !it.is_empty()) {
+        out.push_str(&labelled("broken", steps, 6, style));
+    }
     if !violation.arguments.is_empty() {
         out.push_str(&labelled("with", &[listed(&violation.arguments)], 6, style));
     }
@@ -292,7 +331,8 @@ fn violation_json(files: &Files, violation: &Violation) -> Value {
     };
     let mut object = json!({ "before": world(&violation.before), "step": violation.step, "after": world(&violation.after) });
     object["arguments"] = named_json(&violation.arguments);
-    if let Some(Failure { span, bindings, fault, excluded_by, .. }) = &violation.failure {
+    if let Some(Failure { span, bindings, fault, excluded_by, steps, .. }) = &violation.failure {
+        object["broken"] = json!(steps);
         object["fails"] = place_json(files, span, &one_line(files.slice(*span)));
         object["bindings"] = named_json(bindings);
         object["fault"] = json!(fault);
@@ -313,9 +353,21 @@ fn named_json(values: &NamedArguments) -> Value {
     values.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect()
 }
 
-fn refusal(files: &Files, span: Span, what: &str) -> String {
+fn refusal(files: &Files, span: Span, what: &str, indent: &str, style: &Style) -> String {
     let (line, column) = files.position(span.file, span.start);
-    format!("{}:{line}:{column}: {what} cannot be proved yet", files.name(span.file))
+    let (what, instead) = split_refusal(what);
+    let mut out = format!("{indent}{}:{line}:{column}: {what} cannot be proved yet\n", files.name(span.file));
+    instead.into_iter().for_each(|instead| lines(&mut out, instead, &format!("{indent}  "), style));
+    out
+}
+
+fn refusal_json(files: &Files, span: &Span, what: &str) -> Value {
+    let (what, instead) = split_refusal(what);
+    let mut object = place_json(files, span, what);
+    if let Some(instead) = instead {
+        object["instead"] = instead.into();
+    }
+    object
 }
 
 fn lines(out: &mut String, text: &str, indent: &str, style: &Style) {
@@ -334,11 +386,14 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
             object["states_only"] = true.into();
         }
         match &row.verdict {
-            ProofVerdict::Refused(span, what) => object["refused"] = place(span, what),
+            ProofVerdict::Refused(span, what) => object["refused"] = refusal_json(files, span, what),
             ProofVerdict::Inconclusive(Some(obstacle)) => match &**obstacle {
                 Obstacle::Step(violation) => object["violation"] = violation_json(files, violation),
                 Obstacle::Undecided { invariant, step } => {
                     object["undecided"] = json!({ "invariant": invariant.as_str(), "step": step });
+                }
+                Obstacle::RestsOn(causes) => {
+                    object["rests_on"] = causes.iter().map(SmolStr::as_str).collect()
                 }
                 Obstacle::Forwarding { step } => object["not_forwarded"] = json!({ "step": step }),
             },
@@ -374,7 +429,7 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
             "without": report.limits.without.iter().map(|it| it.as_str()).collect::<Vec<_>>(),
             "solvers": report.solvers,
             "notes": report.notes,
-            "refused": report.refused.as_ref().map(|(span, what)| place(span, what)),
+            "refused": report.refused.as_ref().map(|(span, what)| refusal_json(files, span, what)),
         });
         if let Some(clocks) = report.clocks {
             object["clocks"] = json!({ "skew_us": clocks.skew_us, "slips": clocks.slips > 0 });

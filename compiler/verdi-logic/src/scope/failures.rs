@@ -1,6 +1,6 @@
 //! The conditions of a proof by induction that fail.
 
-use super::{Condition, Example, find};
+use super::{Condition, Example, Sought, find};
 use crate::induction::{Problem, routes_of};
 use crate::logic::{Term, all, forall, with_store};
 use crate::solver::external::Attempt;
@@ -56,14 +56,15 @@ pub fn with_failures<T>(
 }
 
 impl Failures<'_> {
-    /// What `confirm` makes of an example in which an invariant is false at the start, or after a step from a world with those that are
-    /// `assumed`.
-    pub fn counterexample<T>(
+    /// What `confirm` makes of examples in which an invariant is false at the start, or after a step from a
+    /// world with those that are `assumed`. Each comes with its step, in words.
+    pub fn counterexamples<T>(
         &self,
         goal: usize,
         assumed: &[usize],
+        sought: &Sought,
         confirm: &mut dyn FnMut(&Example) -> Option<T>,
-    ) -> Option<T> {
+    ) -> Vec<(String, T)> {
         let condition = |step: usize| {
             let open: Vec<Term> = self.open_parts(step, goal, assumed, WORK_OF_GLANCE).collect();
             (!open.is_empty()).then(|| Condition {
@@ -73,11 +74,13 @@ impl Failures<'_> {
             })
         };
         let conditions: Vec<Condition<'_>> = (0..self.steps.len()).filter_map(condition).collect();
-        conditions.first()?;
-        self.translator
-            .problem
-            .work
-            .with_share(0.5, |work| find(&self.translator, &conditions, work, confirm))
+        if conditions.is_empty() {
+            return Vec::new();
+        }
+
+        let work = self.translator.problem.work;
+        let found = work.with_share(0.5, |work| find(&self.translator, &conditions, sought, work, confirm));
+        found.into_iter().map(|(at, it)| (conditions[at].step.title.clone(), it)).collect()
     }
 
     /// That no clock advances by more than a unit in a step, as in the engine that confirms it.

@@ -3,25 +3,28 @@
 //! Messages, inputs and timers of the subject are nodes of a kind of their own that do nothing: a transformer can only compare
 //! them. Calls of the subject's handlers are noted (`translate::subject`). The body of a loop over effects becomes a handler of its own:
 //! in a run of a transformed system it runs once for each effect, right after the handler that called the subject. This system
-//! may run it at any time, so it has these runs and others.
+//! may run it at any time at which its node is not down, so it has these runs and others.
 
+use super::loops::{CutLoop, Loop, promised_call};
 use super::networks::{Allowed, event_class};
-use super::rounds::RoundLoop;
 use super::unsupported::{has_ranks, unsupported};
 use super::{Refusal, Result};
 use cranelift_entity::PrimaryMap;
-use verdi_core::{CtorRole, Span};
+use verdi_core::{CtorRole, Op, Span};
 use verdi_hir::hir::{
     Code, CopyOnWrite, CtorRef, Event, EventClass, Expr, ExprKind, Fire, Handler, Kind, KindId, Local,
-    LocalId, Members, Network, NetworkId, Param, Pattern, PatternKind, PlaceRoot, Program, Property,
+    LocalId, Members, NetVar, Network, NetworkId, Param, Pattern, PatternKind, Program, Property,
     PropertyKind, Rule, Stmt, StmtKind, SubjectTy, System, SystemId, Transformer, TransformerId, Ty, Variant,
 };
-use verdi_hir::visit::{TreeNode, Visitor, VisitorMut, preorder, preorder_with_calls};
+use verdi_hir::visit::{TreeNode, VisitorMut, preorder_with_calls};
 
 /// The nodes of the transformed system.
 pub(crate) const NODE: u32 = 0;
 /// The values of the subject.
 pub(crate) const VALUE: u32 = 1;
+
+/// The name of the inputs that stand for effects of the subject.
+pub(crate) const EFFECT: &str = "effect_of_subject";
 
 /// A transformer around any subject, as an ordinary system. It lacks the invariants that read something of the subject.
 #[derive(Clone, Debug)]
@@ -38,6 +41,8 @@ pub struct AnySubject {
     /// The packets of the subject: the `lift` of the transformer.
     pub(crate) packets: Code,
     pub(super) allowed: Allowed,
+    /// See [`Network::set_of_down_nodes`].
+    pub(crate) down: Option<usize>,
 }
 
 /// What an input of this system stands for.
@@ -51,8 +56,8 @@ pub(crate) enum Input {
     Timeout,
     /// An effect of the subject: this field of `S.Effects`.
     Effect(u32),
-    /// A round of a loop that delivers messages.
-    Round,
+    /// A round of a loop that delivers messages, which may have [promised](promised_call) that.
+    Round { is_promised: bool },
 }
 
 impl AnySubject {
@@ -70,14 +75,16 @@ impl AnySubject {
         let networks = &program.networks;
         let allowed = Allowed::between(program, &networks[from], &networks[to], transformer.hides_crashes)?;
         let Some((_, Some(packets))) = &transformer.lift else {
-            let what = "a transformer without a `lift` of packets".to_owned();
+            let what =
+                "a transformer without a `lift` of packets\nAdd `packets = […]` to its `lift`.".to_owned();
             return Err(Refusal { span: transformer.span, what });
         };
         if let Some(refusal) = unsupported(program, id) {
             return Err(refusal);
         }
         if allowed.has_queues && !has_ranks(packets) {
-            let what = "a `lift` to queues that does not draw from one set of tuples `(src, dst, rank, …)`";
+            let what = "a `lift` to queues that does not draw from one set of tuples `(src, dst, rank, …)`\n\
+                        Write it like that of `in_order`, or name a network without queues after `from`.";
             return Err(Refusal { span: packets.body.span, what: what.to_owned() });
         }
 
@@ -95,7 +102,7 @@ impl AnySubject {
         erase.visit_code(&mut packets);
         erase.members(&mut members);
         params.iter_mut().for_each(|param| erase.param(param));
-        let inputs = add_handlers(&mut members, &erase.kind(VALUE))?;
+        let inputs = add_handlers(&mut members, &erase.kind(VALUE));
         let span = transformer.span;
         members.monitors.clear();
         members.properties.retain(
@@ -134,10 +141,11 @@ impl AnySubject {
             members,
         }));
         let mut network = program.networks[to].clone();
-        network.rules.push(any_input(span));
+        let down = network.set_of_down_nodes();
+        network.rules.push(any_input(span, down.map(|at| &network.vars[at])));
         erase.network(&mut network);
         let network = program.networks.push(network);
-        Ok(Self { program, system, network, from, inputs, packets, allowed })
+        Ok(Self { program, system, network, from, inputs, packets, allowed, down })
     }
 
     /// The network of the subject.
@@ -292,27 +300,27 @@ impl Erase {
 }
 
 /// Turns events of the subject and loops over its effects into inputs. Returns what each input stands for.
-fn add_handlers(members: &mut Members, value: &Ty) -> Result<Vec<Input>> {
+fn add_handlers(members: &mut Members, value: &Ty) -> Vec<Input> {
     let mut inputs = vec![Input::Own; members.inputs.len()];
     let Members { inputs: variants, kinds, .. } = members;
-    let mut add = |span: Span, input: Input, ty: Ty| {
+    let mut add = |span: Span, input: Input, types: Vec<Ty>| {
         let name = match input {
             Input::Own | Input::OfSubject => "input_of_subject",
             Input::Timeout => "timeout_of_subject",
-            Input::Effect(_) => "effect_of_subject",
-            Input::Round => "round",
+            Input::Effect(_) => EFFECT,
+            Input::Round { .. } => "round",
         };
         variants.push(Variant {
             name: name.into(),
             role: CtorRole::Plain,
             span,
-            fields: vec![(Default::default(), ty)],
+            fields: types.into_iter().map(|ty| (Default::default(), ty)).collect(),
         });
         inputs.push(input);
         inputs.len() as u32 - 1
     };
     for kind in kinds.values_mut() {
-        let loops = loops(kind)?;
+        let rounds = Vec::from_iter(CutLoop::all_of(kind).iter().map(|it| (it.round(), input_for(it))));
         // Timeouts and effects are no inputs of the subject, so no other handler may take them.
         let (timeouts, others): (Vec<Handler>, Vec<Handler>) =
             kind.handlers.drain(..).partition(|handler| matches!(handler.event, Event::Timeout(None)));
@@ -323,39 +331,44 @@ fn add_handlers(members: &mut Members, value: &Ty) -> Result<Vec<Input>> {
             match &mut handler.event {
                 Event::Input(pattern) if pattern.ty == Ty::Subject(SubjectTy::Input) => {
                     let number =
-                        *of_subject.get_or_insert_with(|| add(span, Input::OfSubject, value.clone()));
-                    *pattern = payload(number, Pattern { ty: value.clone(), ..pattern.clone() });
+                        *of_subject.get_or_insert_with(|| add(span, Input::OfSubject, vec![value.clone()]));
+                    *pattern = payload(number, vec![Pattern { ty: value.clone(), ..pattern.clone() }]);
                 }
                 Event::Timeout(None) => {
-                    let number = add(span, Input::Timeout, value.clone());
+                    let number = add(span, Input::Timeout, vec![value.clone()]);
                     let timer = handler.code.params.first().copied();
                     let kind = timer.map_or(PatternKind::Wildcard, PatternKind::Bind);
-                    handler.event = Event::Input(payload(number, Pattern { span, ty: value.clone(), kind }));
+                    handler.event =
+                        Event::Input(payload(number, vec![Pattern { span, ty: value.clone(), kind }]));
                     handler.code.params = event_params(&mut handler.code, span);
                 }
                 _ => {}
             }
         }
-        for (mut code, pattern, input) in loops {
-            let span = pattern.span;
-            let name = if input == Input::Round { "a round of its loop" } else { "an effect of the subject" };
-            let number = add(span, input, pattern.ty.clone());
+        for ((mut code, patterns), input) in rounds {
+            let span = patterns[0].span;
+            let is_effect = matches!(input, Input::Effect(_));
+            let name = if is_effect { "an effect of the subject" } else { "a round of its loop" };
+            let number = add(span, input, patterns.iter().map(|it| it.ty.clone()).collect());
             code.params = event_params(&mut code, span);
-            let event = Event::Input(payload(number, pattern));
+            let event = Event::Input(payload(number, patterns));
             kind.handlers
                 .insert(0, Handler { name: name.into(), span, fairness: None, event, guard: None, code });
         }
     }
     kinds.values_mut().for_each(|kind| kind.inputs = (0..inputs.len() as u32).collect());
-    Ok(inputs)
+    inputs
 }
 
-fn payload(number: u32, pattern: Pattern) -> Pattern {
-    Pattern {
-        span: pattern.span,
-        ty: Ty::Input,
-        kind: PatternKind::Ctor(CtorRef::Input(number), vec![pattern]),
+fn input_for(cut: &CutLoop<'_>) -> Input {
+    match cut.kind {
+        Loop::Effects(field) => Input::Effect(field),
+        Loop::Deliveries => Input::Round { is_promised: promised_call(&cut.body).is_some() },
     }
+}
+
+fn payload(number: u32, fields: Vec<Pattern>) -> Pattern {
+    Pattern { span: fields[0].span, ty: Ty::Input, kind: PatternKind::Ctor(CtorRef::Input(number), fields) }
 }
 
 /// New variables for the caller and the input of an event.
@@ -364,74 +377,9 @@ fn event_params(code: &mut Code, span: Span) -> Vec<LocalId> {
     [Ty::Caller, Ty::Input].map(|ty| code.locals.push(variable(ty))).to_vec()
 }
 
-/// The loops of a kind of node that become handlers: each body, its pattern, and what its input stands for.
-fn loops(kind: &Kind) -> Result<Vec<(Code, Pattern, Input)>> {
-    let handlers = kind.handlers.iter().map(|handler| &handler.code);
-    let mut found = Vec::new();
-    for code in handlers.chain(kind.procs.values().map(|procedure| &procedure.code)) {
-        let mut here = Loops { code, found: Vec::new(), refusal: None };
-        here.visit_expr(&code.body);
-        if let Some(refusal) = here.refusal {
-            return Err(refusal);
-        }
-        found.extend(here.found);
-        for (round, pattern) in RoundLoop::all_in(code).iter().map(RoundLoop::round) {
-            found.push((round, pattern, Input::Round));
-        }
-    }
-    Ok(found)
-}
-
-struct Loops<'c> {
-    code: &'c Code,
-    found: Vec<(Code, Pattern, Input)>,
-    refusal: Option<Refusal>,
-}
-
-impl Visitor for Loops<'_> {
-    fn visit_stmt(&mut self, stmt: &Stmt) {
-        if let StmtKind::For(pattern, Expr { kind: ExprKind::EffectsField(_, field), .. }, body) = &stmt.kind
-        {
-            if depends_on_others(pattern, body) {
-                let what =
-                    "a loop over effects of the subject that does more than handle each effect separately";
-                self.refusal = Some(Refusal { span: stmt.span, what: what.to_owned() });
-            }
-            let code = Code { body: body.clone(), ..self.code.clone() };
-            self.found.push((code, pattern.clone(), Input::Effect(*field)));
-        }
-        self.walk_stmt(stmt);
-    }
-}
-
-/// Whether what a loop does for an element depends on more than the node and the element, or changes a variable.
-fn depends_on_others(pattern: &Pattern, body: &Expr) -> bool {
-    let mut known = Vec::new();
-    let mut depends = !body.leaves().is_empty();
-    let mut visit = |it: TreeNode<'_>| {
-        if let TreeNode::Pattern(Pattern { kind: PatternKind::Bind(local), .. }) = it {
-            known.push(*local);
-        }
-    };
-    preorder(pattern, &mut visit);
-    preorder(body, &mut visit);
-    preorder(body, |it| match it {
-        TreeNode::Expr(expr) => match &expr.kind {
-            ExprKind::Local(local) => depends |= !known.contains(local),
-            ExprKind::InnerHandler(..) | ExprKind::CallProc(..) => depends = true,
-            _ => {}
-        },
-        TreeNode::Stmt(Stmt { kind: StmtKind::Return(_), .. }) => depends = true,
-        TreeNode::Place(place) => {
-            depends |= matches!(&place.root, PlaceRoot::Local(local) if !known.contains(local));
-        }
-        TreeNode::Stmt(_) | TreeNode::Pattern(_) => {}
-    });
-    depends
-}
-
-/// A rule that gives any input to any node: effects are inputs, which a network may not hold back.
-fn any_input(span: Span) -> Rule {
+/// A rule that gives any input to any node that is not `down`: effects are inputs, which a network may not
+/// hold back.
+fn any_input(span: Span, down: Option<&NetVar>) -> Rule {
     let expr = |ty, kind| Expr { span, ty, kind };
     let mut locals = PrimaryMap::new();
     let mut variable = |ty| locals.push(Local { name: Default::default(), span, ty, mutable: false });
@@ -443,6 +391,12 @@ fn any_input(span: Span) -> Rule {
     let inputs = expr(Ty::List(Box::new(Ty::Invocation)), inputs);
     let fire = Fire::Input { invocation: read(input, Ty::Invocation), at: read(node, Ty::Node) };
     let fire = ExprKind::Block(vec![Stmt { span, kind: StmtKind::Fire(fire) }], None);
+
+    let is_up = |down: &NetVar| {
+        let operands = vec![expr(down.ty.clone(), ExprKind::NetVar(down.name.clone())), read(node, Ty::Node)];
+        let is_down = expr(Ty::Bool, ExprKind::Op(Op::SetContains, operands));
+        code(&[node, input], expr(Ty::Bool, ExprKind::Op(Op::Not, vec![is_down])))
+    };
     Rule {
         name: "any input".into(),
         span,
@@ -450,7 +404,7 @@ fn any_input(span: Span) -> Rule {
         fairness: verdi_core::Fairness::None,
         binders: vec![("n".into(), Ty::Node), ("i".into(), Ty::Invocation)],
         domains: vec![code(&[], nodes), code(&[node], inputs)],
-        guards: Vec::new(),
+        guards: Vec::from_iter(down.map(is_up)),
         body: code(&[node, input], expr(Ty::Tuple(Vec::new()), fire)),
     }
 }

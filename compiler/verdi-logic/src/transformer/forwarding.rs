@@ -4,10 +4,11 @@
 //! its outputs. A round of that loop gives its own output, and no other piece of a step gives any.
 
 use super::any_subject::{AnySubject, Input};
+use super::loops::Loop;
 use super::refinement::{at_most_one, events};
 use crate::induction::{Problem, Proof, Request, prove_with};
 use crate::logic::{Term, all, any, forall};
-use crate::translate::{Loop, Notes};
+use crate::translate::Notes;
 use verdi_hir::hir::{EventClass, FiredEvent};
 
 /// The field `outputs` of `S.Effects`.
@@ -50,7 +51,7 @@ impl AnySubject {
 
     fn forwards_outputs(&self, notes: &Notes) -> Term {
         let called = any(notes.calls.iter().map(|it| it.when));
-        let loops = notes.loops.iter().filter(|it| it.what == Loop::Effects(OUTPUTS));
+        let loops = notes.loops.iter().filter(|it| it.what.kind == Loop::Effects(OUTPUTS));
         let loops = Vec::from_iter(loops.map(|it| it.when));
         let loops_once = at_most_one(&loops) & called.equals(any(loops));
 

@@ -48,23 +48,36 @@ impl Allowed {
     ) -> Result<Self> {
         let refuse = |span: Span, what: &str| Err(Refusal { span, what: what.to_owned() });
         if from.packets == PacketStore::Set {
-            return refuse(from.span, "a subject whose packets are a `set`");
+            return refuse(
+                from.span,
+                "a subject whose packets are a `set`\nName a network with a `bag` after `from`.",
+            );
         }
         if !has_variables(to, from) {
-            return refuse(from.span, "a variable that only the subject's network has");
+            return refuse(
+                from.span,
+                "a variable that only the subject's network has\nLet the network after `to` extend this one.",
+            );
         }
         if !has_resume_guards(to, from) || !from.resume_guards.iter().all(|it| reads_only_ends(&it.body)) {
-            return refuse(from.span, "a restriction of `resume` that the transformed system may not obey");
+            return refuse(
+                from.span,
+                "a restriction of `resume` that the transformed system may not obey\n\
+                 Give both networks the same one, and let it read only nodes and variables.",
+            );
         }
 
         let mut allowed = Self::by(from, hides_crashes);
         for rule in &to.rules {
             let Actions { writes, packets, event, has_others } = actions(rule);
             if has_others {
-                return refuse(rule.span, "a rule with one event or another");
+                return refuse(rule.span, "a rule with one event or another\nWrite a rule for each event.");
             }
             if goes_on_after_handler(rule) {
-                return refuse(rule.span, "a rule that does more than set variables after its event");
+                return refuse(
+                    rule.span,
+                    "a rule that does more than set variables after its event\nPut the event last.",
+                );
             }
             let writes = writes.iter().any(|name| from.vars.iter().any(|var| var.name == *name));
             let twin = from.rules.iter().any(|other| allows(other, rule));
@@ -74,11 +87,15 @@ impl Allowed {
             if changes_subject && (!twin || is_hidden) {
                 return refuse(
                     rule.span,
-                    "a rule that changes the subject in a way that its own network does not",
+                    "a rule that changes the subject in a way that its own network does not\n\
+                     Give the network after `from` this rule too, or hide crashes with `durable inner`.",
                 );
             }
             if writes && (packets || event.is_some() && !is_crash) {
-                return refuse(rule.span, "a rule that changes a variable and more");
+                return refuse(
+                    rule.span,
+                    "a rule that changes a variable and more\nChange the variable in a rule of its own.",
+                );
             }
             // A proof does not have the subject's timers, so it would miss the steps that these allow.
             allowed.timeouts &= !reads_timers(program, rule) || event == Some(FiredEvent::Timeout) && twin;

@@ -4,14 +4,19 @@
 //! are the lifted ones and the messages that are not forwarded yet. A call is a step of the subject that adds
 //! to the latter, and forwarding moves one of them to the former. They are all forwarded before the next call
 //! and before the step ends, so the lifted world is reachable then.
+//!
+//! The subject also has the packets that a loop has promised to deliver, and has not delivered yet. So the
+//! piece that reaches such a loop may drop them from the `lift`. Each round delivers its own, and none is
+//! left when the step ends. With queues, their order would matter, so nothing counts as promised.
 
 use super::any_subject::{AnySubject, Input};
+use super::loops::Loop;
 use super::networks::Deliveries;
 use super::packet_rules::PacketRule;
 use super::packets::{Change, Expected};
 use crate::induction::{Problem, Proof, Request, prove_with};
 use crate::logic::{Term, all, any, exists, forall};
-use crate::translate::{Loop, Noted, Notes, Step, Translator, World};
+use crate::translate::{Noted, Notes, Step, Translator, World};
 use crate::value::{Part, Value};
 use verdi_hir::hir::{EventClass, FiredEvent};
 
@@ -36,15 +41,19 @@ impl AnySubject {
         let Notes { calls, loops, .. } = &step.notes;
         let calls = Vec::from_iter(calls.iter().map(|it| it.when));
         let sends =
-            Vec::from_iter(loops.iter().filter(|it| it.what == Loop::Effects(SENDS)).map(|it| it.when));
+            Vec::from_iter(loops.iter().filter(|it| it.what.kind == Loop::Effects(SENDS)).map(|it| it.when));
         let called = any(calls.iter().copied());
         let is_orderly = at_most_one(&calls) & at_most_one(&sends) & called.equals(any(sends));
-        let (after, may_fault) = translator.lifted(&self.packets, &step.after);
+        let (mut after, may_fault) = translator.lifted(&self.packets, &step.after);
+        if !self.allowed.has_queues {
+            after.extend(loops.iter().flat_map(|it| it.what.promised.iter().cloned()));
+        }
+
         if step.since.is_none() {
             let starts = step.notes.calls.iter().all(|it| it.what == EventClass::Start);
             let each_node = is_orderly & called & Term::bool(starts);
             let is_empty = all(after.iter().map(|it| !exists(&it.variables, it.guard)));
-            return forall(&each_node.node().free, each_node) & is_empty & !may_fault;
+            return all([each_node, is_empty].map(|it| forall(&it.node().free, it))) & !may_fault;
         }
         let (before, had_fault) = translator.lifted(&self.packets, before);
         let holds = is_orderly
@@ -101,10 +110,12 @@ impl AnySubject {
 
     /// That the packets of the subject change as they should. These are [lifted](Translator::lifted).
     fn packets_fit(&self, notes: &Notes, before: &[Part], after: &[Part]) -> Term {
+        let promised = self.inputs_like(notes, Input::Round { is_promised: true });
+        let is_promised = any(promised.filter(|_| !self.allowed.has_queues).map(|it| it.0));
         let calls = notes.calls.iter().filter(|it| it.what == EventClass::Message);
         let taken = calls.map(|Noted { when, values, .. }| {
             let [body, source, node] = &values[..] else { unreachable!("a message has a source and a node") };
-            (*when, vec![source.clone(), node.clone(), body.clone()])
+            (*when & !is_promised, vec![source.clone(), node.clone(), body.clone()])
         });
         let sent = self.inputs_like(notes, Input::Effect(SENDS));
         let sent = sent.map(|(when, node, sent)| (when, vec![node, sent.field(1), sent.field(0)]));

@@ -4,12 +4,13 @@
 //! The subject does nothing. Its effects are inputs, as in the proof, and a message for it is an output.
 
 use super::any_subject::{AnySubject, Input, NODE};
+use super::loops::{Loop, promised_call};
 use super::packet_rules::PacketRule;
 use super::refinement::SENDS;
-use super::rounds::is_round_loop;
-use verdi_core::{ColdSort, CtorRole, Value};
+use verdi_core::{ColdSort, CtorRole, Op, Value};
 use verdi_hir::hir::{
-    Code, CtorRef, EventClass, Expr, ExprKind, KindId, Program, Stmt, StmtKind, Ty, Variant,
+    Code, CtorRef, Event, EventClass, Expr, ExprKind, KindId, Pattern, PatternKind, Program, Stmt, StmtKind,
+    Ty, Variant,
 };
 use verdi_hir::visit::VisitorMut;
 
@@ -80,25 +81,24 @@ impl<'a> Runnable<'a> {
             span: any.packets.body.span,
             fields: vec![("body".into(), value.clone()), ("src".into(), node.clone())],
         });
-        let mut remove = RemoveSubject { delivery };
         let kind = &mut members.kinds[KindId::from_u32(NODE)];
         kind.outputs.push(delivery);
         kind.wraps_subject = false;
         for handler in &mut kind.handlers {
-            remove.visit_code(&mut handler.code);
+            // The piece that reaches a loop delivers all that this has promised.
+            let is_promised = matches!(
+                handler.event,
+                Event::Input(Pattern { kind: PatternKind::Ctor(CtorRef::Input(tag), _), .. })
+                    if any.inputs[tag as usize] == Input::Round { is_promised: true }
+            );
+            RemoveSubject { delivery: (!is_promised).then_some(delivery) }.visit_code(&mut handler.code);
         }
         for procedure in kind.procs.values_mut() {
-            remove.visit_code(&mut procedure.code);
+            RemoveSubject { delivery: Some(delivery) }.visit_code(&mut procedure.code);
         }
 
         let mut lift = any.packets.clone();
-        if let ExprKind::Comprehension(element, _) = &mut lift.body.kind
-            && let ExprKind::Make(CtorRef::SubjectPacket, fields) = &mut element.kind
-        {
-            element.kind = ExprKind::Tuple(std::mem::take(fields));
-            element.ty = Ty::Tuple(vec![node.clone(), node, value]);
-            lift.body.ty = Ty::List(Box::new(element.ty.clone()));
-        }
+        packets_to_tuples(&mut lift.body, &Ty::Tuple(vec![node.clone(), node, value]));
         Self { any, program, lift, delivery }
     }
 
@@ -107,9 +107,9 @@ impl<'a> Runnable<'a> {
         match (self.any.inputs[input.tag() as usize], input.fields()) {
             (Input::OfSubject, [input]) => Happening::Input(input),
             (Input::Timeout, [timer]) => Happening::Timeout(timer),
-            (Input::Effect(SENDS), [sent]) => Happening::Send(&sent.fields()[0], &sent.fields()[1]),
+            (Input::Effect(SENDS), [sent, ..]) => Happening::Send(&sent.fields()[0], &sent.fields()[1]),
             (Input::Effect(_), _) => Happening::Output,
-            (Input::Round, _) => Happening::Round,
+            (Input::Round { .. }, _) => Happening::Round,
             (Input::Own | Input::OfSubject | Input::Timeout, _) => Happening::Own,
         }
     }
@@ -159,25 +159,47 @@ impl<'a> Runnable<'a> {
     }
 }
 
+/// Lets a `lift` make tuples of this type instead of packets.
+fn packets_to_tuples(list: &mut Expr, ty: &Ty) {
+    list.ty = Ty::List(Box::new(ty.clone()));
+    match &mut list.kind {
+        ExprKind::Op(Op::ListConcat, operands) => {
+            operands.iter_mut().for_each(|it| packets_to_tuples(it, ty))
+        }
+        ExprKind::Comprehension(element, _) => {
+            if let ExprKind::Make(CtorRef::SubjectPacket, fields) = &mut element.kind {
+                element.kind = ExprKind::Tuple(std::mem::take(fields));
+                element.ty = ty.clone();
+            }
+        }
+        _ => {}
+    }
+}
+
 fn share_queue(one: &Value, other: &Value) -> bool {
     one.fields()[..2] == other.fields()[..2]
 }
 
 /// Replaces the calls of the subject, and the loops that have become handlers of their own.
 struct RemoveSubject {
-    delivery: u32,
+    /// The output that stands for `inner.message`, if any does.
+    delivery: Option<u32>,
 }
 
 impl VisitorMut for RemoveSubject {
     fn visit_stmt(&mut self, stmt: &mut Stmt) {
         let nothing = Expr { span: stmt.span, ty: Ty::Tuple(Vec::new()), kind: ExprKind::Tuple(Vec::new()) };
-        match &stmt.kind {
+        match &mut stmt.kind {
             StmtKind::For(_, Expr { kind: ExprKind::EffectsField(effects, _), .. }, _) => {
                 stmt.kind = StmtKind::Expr(Expr::clone(effects));
             }
-            StmtKind::For(_, source, body) if is_round_loop(source, body) => {
-                stmt.kind = StmtKind::Expr(source.clone());
-            }
+            StmtKind::For(_, source, body) if Loop::of(source, body).is_some() => match promised_call(body) {
+                Some(call) => {
+                    let call = Stmt { span: call.span, kind: StmtKind::Expr(call.clone()) };
+                    body.kind = ExprKind::Block(vec![call], None);
+                }
+                None => stmt.kind = StmtKind::Expr(source.clone()),
+            },
             StmtKind::Output(..) => stmt.kind = StmtKind::Expr(nothing),
             _ => {}
         }
@@ -190,8 +212,8 @@ impl VisitorMut for RemoveSubject {
 
         let span = expr.span;
         let mut statements = Vec::new();
-        if *class == EventClass::Message {
-            let kind = ExprKind::Make(CtorRef::Output(self.delivery), std::mem::take(args));
+        if let (EventClass::Message, Some(delivery)) = (*class, self.delivery) {
+            let kind = ExprKind::Make(CtorRef::Output(delivery), std::mem::take(args));
             statements.push(Stmt { span, kind: StmtKind::Output(Expr { span, ty: Ty::Output, kind }, None) });
         }
         let effects = Expr { span, ty: Ty::Bool, kind: ExprKind::Bool(true) };

@@ -3,24 +3,32 @@
 //! translated.
 
 use super::Refusal;
-use super::rounds::RoundLoop;
+use super::loops::{CutLoop, Loop, outer_variables, preorder_with_procs};
 use verdi_core::Span;
-use verdi_hir::hir::{Code, ExprKind, Kind, Program, SubjectTy, Transformer, TransformerId, Ty};
+use verdi_hir::hir::{
+    Code, Expr, ExprKind, Kind, PlaceRoot, Program, StmtKind, SubjectTy, Transformer, TransformerId, Ty,
+};
+use verdi_hir::visit::{TreeNode, preorder};
 
 /// The first of them.
 pub(super) fn unsupported(program: &Program, id: TransformerId) -> Option<Refusal> {
     let transformer = &program.transformers[id];
     let Transformer { span, members, params, machine, .. } = transformer;
     let refusal = |span: Span, what: &str| Some(Refusal { span, what: what.to_owned() });
-    let wraps = members.kinds.values().all(|kind| kind.wraps_subject);
-    if *machine || !wraps || members.kinds.len() != 1 {
-        return refusal(*span, "a transformer with nodes of its own");
+    let own_kind = members.kinds.values().find(|kind| !kind.wraps_subject);
+    if *machine || own_kind.is_some() || members.kinds.len() != 1 {
+        let what = "a transformer with nodes of its own\n\
+                    Give this job to the nodes of `node for S.Node`, or use `verdic check --generic`.";
+        return refusal(own_kind.map_or(*span, |kind| kind.span), what);
     }
     if !transformer.lifts_inner_state() {
-        return refusal(*span, "a `lift` that changes the subject's state");
+        let place = transformer.lift.as_ref().map_or(*span, |(state, _)| state.body.span);
+        return refusal(place, "a `lift` that changes the subject's state\nWrite `state n = n.inner`.");
     }
-    if let Some(refusal) = members.kinds.values().find_map(unsupported_loop) {
-        return Some(refusal);
+    for kind in members.kinds.values() {
+        if let Some((span, what)) = CutLoop::all_of(kind).iter().find_map(|it| unsupported_loop(kind, it)) {
+            return refusal(span, what);
+        }
     }
 
     let fields = members.kinds.values().flat_map(|kind| kind.fields.values());
@@ -30,24 +38,51 @@ pub(super) fn unsupported(program: &Program, id: TransformerId) -> Option<Refusa
     let sent = variants.flat_map(|variant| variant.fields.iter().map(|(_, ty)| (variant.span, ty)));
     let given = params.iter().map(|param| (param.span, &param.ty));
     let (span, _) = stored.chain(sent).chain(given).find(|(_, ty)| has_effects_of_subject(ty))?;
-    refusal(span, "a place for effects of the subject")
+    refusal(span, "a place for effects of the subject\nKeep the messages of `effects.sends` instead.")
 }
 
-/// A loop that delivers messages, and whose rounds cannot be taken by themselves.
-fn unsupported_loop(kind: &Kind) -> Option<Refusal> {
-    let handlers = kind.handlers.iter().map(|handler| &handler.code);
-    let codes = handlers.chain(kind.procs.values().map(|procedure| &procedure.code));
-    codes.flat_map(RoundLoop::all_in).find_map(|it| {
-        let mut outer = it.outer_variables().into_iter().map(|local| &it.code.locals[local].ty);
-        let what = if it.affects_later_code() {
-            "a loop that calls `inner.message`, and returns or assigns a variable from outside,"
-        } else if outer.any(has_effects_of_subject) {
-            "a loop that calls `inner.message`, and uses the effects of an earlier call,"
-        } else {
-            return None;
+/// What keeps the rounds of a loop from being taken by themselves, and where it is.
+fn unsupported_loop(kind: &Kind, cut: &CutLoop<'_>) -> Option<(Span, &'static str)> {
+    let outer = outer_variables(&cut.pattern, &cut.body);
+    let is_over_effects = cut.kind != Loop::Deliveries;
+    let left_scopes = cut.body.leaves();
+    let mut found = None;
+    let mut statement = cut.span;
+
+    preorder(&cut.body, |it| {
+        let what = match it {
+            TreeNode::Stmt(stmt) => {
+                statement = stmt.span;
+                let breaks = matches!(&stmt.kind, StmtKind::Leave(label) if left_scopes.contains(label));
+                (matches!(stmt.kind, StmtKind::Return(_)) || breaks && is_over_effects).then_some(
+                    "an early end of a loop that serves the subject\nSkip single elements with `if` or `continue`.",
+                )
+            }
+            TreeNode::Place(place) if matches!(place.root, PlaceRoot::Local(it) if outer.contains(&it)) => {
+                Some(
+                    "a change of an outer variable in a loop that serves the subject\nKeep its value in a field.",
+                )
+            }
+            TreeNode::Expr(Expr { kind: ExprKind::Local(local), ty, .. })
+                if outer.contains(local) && has_effects_of_subject(ty) =>
+            {
+                Some("a use of earlier effects in a loop that serves the subject\nUse them before the loop.")
+            }
+            TreeNode::Expr(_) | TreeNode::Place(_) | TreeNode::Pattern(_) => None,
         };
-        Some(Refusal { span: it.body.span, what: what.to_owned() })
-    })
+        found = found.or(what.map(|what| (statement, what)));
+    });
+
+    preorder_with_procs(kind, &cut.body, |it| {
+        if let (true, TreeNode::Expr(Expr { kind: ExprKind::InnerHandler(..), span, .. })) =
+            (is_over_effects, it)
+        {
+            let what = "a call of the subject in a loop over its effects\n\
+                        Send the message, also if it is for this node.";
+            found = found.or(Some((*span, what)));
+        }
+    });
+    found
 }
 
 /// Whether the packets of a `lift` come from one set of tuples that begin with two nodes and an `int`. A set

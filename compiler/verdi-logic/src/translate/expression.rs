@@ -2,6 +2,7 @@
 
 use super::Translator;
 use super::loops::Writes;
+use super::subject::Use;
 use super::types::{first_caller, string};
 use crate::logic::total::total;
 use crate::logic::{Family, Term, all, any, exists, forall, give_up, solved, take_work};
@@ -62,7 +63,7 @@ impl<'p> Translator<'p> {
             }
             ExprKind::Monitor(monitor, field) => self.read_monitor(*monitor, *field),
             ExprKind::Field(field) => {
-                self.use_node();
+                self.use_node(Use::Read(field.as_u32() as usize));
                 let state = self.node.as_ref().and_then(|it| it.state.get(field.as_u32() as usize));
                 self.on_path(Self::known(state.cloned()))
             }
@@ -94,7 +95,7 @@ impl<'p> Translator<'p> {
             ExprKind::Queued(packets) => self.queued(expr, packets),
             // For rules, `Allowed` says what follows from the missing timers of the subject.
             ExprKind::Timers(_) if self.has_subject() && !self.is_in_rule => {
-                give_up("the timers of any system")
+                give_up("the timers of any system\nKeep what the transformer needs to know in a field.")
             }
             ExprKind::Timers(node) => {
                 let node = self.expr(node);
@@ -122,13 +123,17 @@ impl<'p> Translator<'p> {
             ExprKind::Now(node) => self.now(expr.span, node.as_deref()),
             ExprKind::Apply(..) => give_up("a function argument that is not translated"),
             ExprKind::Wait(..) => give_up("a wait that is not rewritten"),
-            ExprKind::Waiting(_) if self.has_subject() => give_up("the waits of any system"),
+            ExprKind::Waiting(_) if self.has_subject() => {
+                give_up("the waits of any system\nKeep what the transformer needs to know in a field.")
+            }
             ExprKind::Waiting(node) => self.expr(node).by_case(|node| {
                 let waits = problem.system.members.kinds[KindId::from_u32(node.tag)].waits();
                 let waits = waits.map(|it| Self::known(self.world.read(node, it.as_u32() as usize)));
                 waits.map_or(Term::ZERO, |it| size(&it.table().keys())).into()
             }),
-            ExprKind::Trace if self.has_subject() => give_up("the history of any system"),
+            ExprKind::Trace if self.has_subject() => {
+                give_up("the history of any system\nKeep what the transformer needs to know in a field.")
+            }
             // The nodes of a kind start at once here, so each would miss the outputs of the others.
             ExprKind::Trace if self.is_start && self.node.is_some() => give_up("`trace` in `on start`"),
             ExprKind::Trace => self.on_path(self.world.trace.clone()),
@@ -257,7 +262,10 @@ impl<'p> Translator<'p> {
             | ExprKind::InnerState(_)
             | ExprKind::InnerHandler(..)
             | ExprKind::Machine(..)
-            | ExprKind::Error => give_up("this use of a transformer's subject"),
+            | ExprKind::Error => give_up(
+                "this use of a transformer's subject\n\
+                 Only call its handlers, and loop over `effects.sends` and `effects.outputs` in a handler or proc.",
+            ),
         }
     }
 

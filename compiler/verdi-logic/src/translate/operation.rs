@@ -39,7 +39,9 @@ impl Translator<'_> {
                 List::new(int(0), (int(1) + Term::ONE).greatest(int(0)), Value::from).into()
             }
             // Around a subject with several kinds, indices repeat.
-            Op::NodeIndex if self.has_subject() => give_up("the position of a node in a transformer"),
+            Op::NodeIndex if self.has_subject() => {
+                give_up("the position of a node in a transformer\nCompare the nodes themselves, with `==`.")
+            }
             Op::NodeIndex => self.index_of(&args[0]),
             Op::StrLen => Family::named("text_len", &[]).0.apply_natural("", &[int(0)]).into(),
             Op::StrIsEmpty => args[0].equals(&string("")).into(),

@@ -4,12 +4,12 @@ use super::Translator;
 use super::machine::OF_MACHINE;
 use super::operations::Change;
 use super::queues::PartOrder;
-use super::subject::Loop;
+use super::subject::Use;
 use crate::logic::{Term, give_up};
-use crate::transformer::is_round_loop;
+use crate::transformer::Loop;
 use crate::value::{Part, Value};
 use verdi_core::{Op, Span};
-use verdi_hir::hir::{Expr, ExprKind, Label, Place, PlaceRoot, PlaceStepKind, Stmt, StmtKind, Ty};
+use verdi_hir::hir::{Expr, Label, Place, PlaceRoot, PlaceStepKind, Stmt, StmtKind, Ty};
 
 /// Something that can be assigned as a whole.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -80,13 +80,12 @@ impl Translator<'_> {
             }
             StmtKind::Start(timer) => self.assign(self.timer_slot(*timer), &Term::TRUE.into()),
             StmtKind::Stop(timer) => self.assign(self.timer_slot(*timer), &Term::FALSE.into()),
-            StmtKind::For(_, Expr { kind: ExprKind::EffectsField(effects, field), .. }, _)
-                if self.has_subject() && self.is_in_handler =>
+            StmtKind::For(pattern, source, body)
+                if self.has_subject()
+                    && self.is_in_handler
+                    && let Some(kind) = Loop::of(source, body) =>
             {
-                self.cut_at_loop(effects, Loop::Effects(*field));
-            }
-            StmtKind::For(_, source, body) if self.has_subject() && is_round_loop(source, body) => {
-                self.cut_at_loop(source, Loop::Rounds);
+                self.cut_at_loop(kind, pattern, source, body);
             }
             StmtKind::For(pattern, source, body) => self.answering_loop(pattern, source, body),
             StmtKind::Assert(claim, _) if self.is_ghost => self.ghost_assert(claim),
@@ -145,7 +144,7 @@ impl Translator<'_> {
 
     fn send(&mut self, message: &Value, to: &Part, may_be_own: bool) {
         let Some(running) = &self.node else { give_up("a message outside a handler") };
-        self.use_node();
+        self.use_node(Use::Send);
         let is_allowed = if may_be_own { Term::TRUE } else { !to.element.equals(&running.node) };
         let element = Value::tuple([running.node.clone(), to.element.clone(), message.clone()]);
         self.world.packets.push(Part { element, ..to.only_if(self.path & is_allowed) });
@@ -183,7 +182,9 @@ impl Translator<'_> {
 
     pub(super) fn assign(&mut self, slot: Slot, value: &Value) {
         let path = self.path;
-        self.use_slot(slot);
+        if let Slot::State(at) = slot {
+            self.use_node(Use::Write(at));
+        }
         match self.stored(slot) {
             Some(stored) => *stored = Value::select(path, value, stored),
             None => give_up("a name that has no value here"),

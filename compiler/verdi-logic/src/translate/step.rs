@@ -129,6 +129,14 @@ impl<'p> Translator<'p> {
 
     /// All steps from a world that do not fault.
     pub(crate) fn steps(&mut self, before: &World) -> Vec<Step> {
+        let mut steps = self.steps_of_rules(before);
+        if self.has_subject() {
+            self.add_origins_of_rounds(before, &mut steps);
+        }
+        steps
+    }
+
+    pub(super) fn steps_of_rules(&mut self, before: &World) -> Vec<Step> {
         let mut steps = Vec::new();
         for (at, rule) in self.rules().enumerate() {
             let mut next = Some(Cases::default());

@@ -1,11 +1,15 @@
 //! A transformer around any subject: where its handlers call those of the subject, and where they take the effects.
 
+use super::Translator;
+use super::loops::Writes;
 use super::statement::Slot;
-use super::{Translator, World};
 use crate::logic::{Term, give_up};
+use crate::transformer::{Loop, outer_variables, preorder_with_procs, promised_call};
 use crate::value::{Part, Value};
-use verdi_core::PacketStore;
-use verdi_hir::hir::{Clauses, Code, CtorRef, EventClass, Expr, ExprKind, FiredEvent, Pattern, Ty};
+use std::collections::BTreeSet;
+use verdi_core::{PacketStore, Span};
+use verdi_hir::hir::{EventClass, Expr, ExprKind, FiredEvent, Pattern};
+use verdi_hir::visit::TreeNode;
 
 /// What is noted of a step.
 #[derive(Clone, Default)]
@@ -18,19 +22,32 @@ pub(crate) struct Notes {
     pub(crate) events: Vec<Noted<FiredEvent>>,
     /// The calls of the subject's handlers, with their arguments and then their node.
     pub(crate) calls: Vec<Noted<EventClass>>,
-    /// The loops whose bodies are handlers of their own.
-    pub(crate) loops: Vec<Noted<Loop>>,
+    /// The loops whose bodies are handlers of their own, with their node and then their outer variables.
+    pub(crate) loops: Vec<Noted<Cut>>,
     /// When it gives an output of the subject, and which. `None` if the output is redirected or may repeat.
     pub(crate) outputs: Vec<(Term, Option<Value>)>,
 }
 
 /// A loop at which a step is cut into pieces.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Loop {
-    /// It is over this field of `S.Effects`.
-    Effects(u32),
-    /// It delivers messages to the subject.
-    Rounds,
+#[derive(Clone)]
+pub(crate) struct Cut {
+    pub(crate) kind: Loop,
+    /// The place of its pattern.
+    pub(super) pattern: Span,
+    /// The parts of the node's state that its rounds may read, and those that they may assign.
+    reads: BTreeSet<usize>,
+    pub(super) writes: BTreeSet<usize>,
+    sends: bool,
+    /// The lifted packets that its rounds are certain to deliver.
+    pub(crate) promised: Vec<Part>,
+}
+
+/// What code does with its node. The numbers are positions in the node's state.
+#[derive(Clone, Copy)]
+pub(super) enum Use {
+    Read(usize),
+    Write(usize),
+    Send,
 }
 
 /// Something that happens under a condition. At the start, that has a variable for the node.
@@ -48,10 +65,16 @@ impl Translator<'_> {
 
     fn noted<T>(&self, what: T, values: Vec<Value>) -> Noted<T> {
         if self.is_in_unordered_loop() {
-            give_up("a handler of the subject or its effects in a loop");
+            give_up(
+                "a handler of the subject or its effects in a loop\n\
+                 Move it out of the loop. To deliver several messages, write `inner.message` in the loop itself.",
+            );
         }
-        if self.is_after(|it| it == Loop::Rounds) {
-            give_up("a handler of the subject or its effects after a loop that calls `inner.message`");
+        if self.earlier_loops().any(|it| it.kind == Loop::Deliveries) {
+            give_up(
+                "a handler of the subject or its effects after a loop that calls `inner.message`\n\
+                 Move it before the loop, or into another handler.",
+            );
         }
         Noted { when: self.path, what, values }
     }
@@ -79,87 +102,64 @@ impl Translator<'_> {
         Term::TRUE.into()
     }
 
-    /// A loop whose body is a handler of its own. `source` is what it runs over.
-    pub(super) fn cut_at_loop(&mut self, source: &Expr, what: Loop) {
-        self.expr(source);
-        let noted = self.noted(what, Vec::new());
+    /// A loop whose body is a handler of its own.
+    pub(super) fn cut_at_loop(&mut self, kind: Loop, pattern: &Pattern, source: &Expr, body: &Expr) {
+        let place = self.place.get();
+        let mut promised = Vec::new();
+        match (&source.kind, promised_call(body)) {
+            (ExprKind::EffectsField(effects, _), _) => _ = self.expr(effects),
+            (_, Some(call)) => promised = self.promised(pattern, source, call),
+            (_, None) => _ = self.expr(source),
+        }
+        self.place.set(place);
+
+        let Some(running) = &self.node else { give_up("this use of a transformer's subject") };
+        let mut values = vec![running.node.clone()];
+        for local in outer_variables(pattern, body) {
+            let value = self.frame.locals[local.as_u32() as usize].clone();
+            values.push(value.unwrap_or_else(|| give_up("a name that has no value here")));
+        }
+
+        let mut reads = BTreeSet::new();
+        preorder_with_procs(&self.problem.system.members.kinds[running.kind], body, |it| {
+            if let TreeNode::Expr(Expr { kind: ExprKind::Field(field), .. }) = it {
+                reads.insert(field.as_u32() as usize);
+            }
+        });
+        let Writes { slots, sends, .. } = Writes::of(self, body);
+        let writes =
+            slots.keys().filter_map(|slot| if let Slot::State(at) = slot { Some(*at) } else { None });
+
+        let cut = Cut { kind, pattern: pattern.span, reads, writes: writes.collect(), sends, promised };
+        let noted = self.noted(cut, values);
         self.cases.notes.loops.push(noted);
     }
 
-    /// That handler runs later, so this one must not use the state or send anything after such a loop.
-    pub(super) fn use_node(&self) {
-        if self.is_after(|it| it == Loop::Rounds) {
-            give_up("the state after a loop that calls `inner.message`");
-        }
-        if self.is_after(|_| true) {
-            give_up("the state after a loop over effects of the subject");
-        }
-    }
-
-    fn is_after(&self, is_meant: fn(Loop) -> bool) -> bool {
-        self.cases.notes.loops.iter().any(|it| is_meant(it.what) && it.when & self.path != Term::FALSE)
-    }
-
-    pub(super) fn use_slot(&self, slot: Slot) {
-        if matches!(slot, Slot::State(_)) {
-            self.use_node();
-        }
-    }
-
-    /// The packets of the subject in a world, and when the `lift` may fault. Each element is a pair: what the packet is made of, which tells
-    /// it from all others, and its source, destination and message.
-    pub(crate) fn lifted(&mut self, lift: &Code, world: &World) -> (Vec<Part>, Term) {
-        let ExprKind::Comprehension(element, Clauses { binders, filter }) = &lift.body.kind else {
-            give_up("a `lift` whose packets are not one comprehension");
-        };
-        let ExprKind::Make(CtorRef::SubjectPacket, fields) = &element.kind else {
-            give_up("this packet of a `lift`")
-        };
-        if !super::loops::Writes::of(self, &lift.body).are_none() {
-            give_up("effects in a `lift`");
-        }
-        self.begin(world);
-        let parts = self.in_frame(lift, Vec::new(), Vec::new(), |this| {
-            this.lift(binders, filter.as_deref(), fields, &[])
-        });
-        (parts, self.faults.possible)
-    }
-
-    fn lift(
-        &mut self,
-        binders: &[(Pattern, Expr)],
-        filter: Option<&Expr>,
-        fields: &[Expr],
-        drawn: &[Value],
-    ) -> Vec<Part> {
-        let Some(((pattern, source), others)) = binders.split_first() else {
-            let packet =
-                |this: &mut Self| Value::tuple([Value::tuple(drawn), Value::tuple(this.exprs(fields))]);
-            return self.draw_binders(&[], filter, true, &packet);
-        };
-        let is_bag =
-            matches!(source.kind, ExprKind::Packets) && self.problem.network.packets != PacketStore::Set;
-        let parts = match &source.kind {
-            _ if is_bag => self.world.packets.clone(),
-            ExprKind::Comprehension(element, clauses) => {
-                self.draw(clauses, false, &|this| this.expr(element))
+    /// The rounds of a loop run after the whole piece, so the code that follows the loop overtakes them. The
+    /// step ends in the same world if neither assigns what the other uses, and if their packets have no order.
+    pub(super) fn use_node(&self, usage: Use) {
+        for cut in self.earlier_loops() {
+            match usage {
+                Use::Read(at) if cut.writes.contains(&at) => give_up(
+                    "this use of a field after a loop that changes it for the subject\n\
+                     Move it into the loop, or before the loop.",
+                ),
+                Use::Write(at) if cut.writes.contains(&at) || cut.reads.contains(&at) => give_up(
+                    "this change of a field or timer after a loop that uses it for the subject\n\
+                     Move it before the loop. If the loop needs the old value of a field, keep that in a `let`.",
+                ),
+                Use::Send if cut.sends && self.problem.network.packets == PacketStore::Fifo => give_up(
+                    "a message after those of the subject, under a network with queues,\n\
+                     Send it before the loop over the effects.",
+                ),
+                Use::Read(_) | Use::Write(_) | Use::Send => {}
             }
-            _ => self.elements(source, true),
-        };
-        let mut lifted = Vec::new();
-        for (at, part) in (0..).zip(parts.iter().map(|it| it.opened())) {
-            let identity = match (&source.kind, &source.ty) {
-                // A step leaves the parts of the packets where they are, and adds others behind them.
-                _ if is_bag => Value::data(at, part.variables.iter().copied().map(Value::from).collect()),
-                (_, Ty::Map(..)) => part.element.field(0),
-                (_, Ty::Set(_)) | (ExprKind::Nodes(_) | ExprKind::Packets | ExprKind::DistinctPackets, _) => {
-                    part.element.clone()
-                }
-                _ => give_up("a `lift` that draws from a list"),
-            };
-            let drawn = [drawn, &[identity]].concat();
-            lifted.extend(self.draw_part(pattern, &part, |this| this.lift(others, filter, fields, &drawn)));
         }
-        lifted
+    }
+
+    /// The loops that may have been reached before the current code.
+    fn earlier_loops(&self) -> impl Iterator<Item = &Cut> {
+        let loops = self.cases.notes.loops.iter();
+        loops.filter(|it| it.when & self.path != Term::FALSE).map(|it| &it.what)
     }
 }

@@ -302,6 +302,13 @@ impl<'e> Encoding<'e> {
         if let Some((subject, (node, timer))) =
             self.subject.zip(firing.timeout).filter(|it| it.1.1 >= own_timers)
         {
+            // No run has a thread that resumes at a node which is down, but an arbitrary world may.
+            let down = subject.down.and_then(|at| before.sample.vars.get(at));
+            if down
+                .is_some_and(|down| matches!(down, Known::Set(nodes) if nodes.contains(&Known::Node(node))))
+            {
+                return None;
+            }
             let firings = self.inputs_like(Input::Timeout, node, &Known::unit(timer - own_timers));
             return Some(firings).filter(|it| !it.is_empty() && subject.allows_timers());
         }

@@ -278,6 +278,13 @@ export interface Ladder {
   notes: string[];
 }
 
+export interface Refusal {
+  file: string;
+  line: number;
+  what: string;
+  instead?: string;
+}
+
 export interface Proofs {
   proofs: {
     system: string;
@@ -286,12 +293,14 @@ export interface Proofs {
     properties: {
       name: string;
       verdict: string;
-      violation?: { before: string[]; step: string; after: string[] };
-      refused?: { file: string; line: number; what: string };
+      violation?: { before: string[]; step: string; after: string[]; broken?: string[] };
+      /** The invariants whose steps are all that is known to be in its way. */
+      rests_on?: string[];
+      refused?: Refusal;
     }[];
     found: string[];
     notes: string[];
-    refused: { file: string; line: number; what: string } | null;
+    refused: Refusal | null;
   }[];
 }
 
@@ -312,7 +321,8 @@ export interface Job {
   check: number;
   version: number;
   running: boolean;
-  progress?: Progress | null;
+  /** That of a proof has the invariants which are not inductive as they are written. */
+  progress?: Progress | Proofs | null;
   result?: { found: unknown; notes: string[] };
   error?: string;
 }

@@ -88,6 +88,7 @@ impl Claim<'_> {
             bindings: bindings.map(|it| (it.name.clone(), show(program, it.ty, &it.value))).collect(),
             fault: fault.map(|fault| fault.kind.to_string()),
             excluded_by: excluding.map(|at| self.declared[at].name.clone()).collect(),
+            steps: Vec::new(),
             is_partial: false,
         };
         let reads = explanation.reads.iter().map(|it| it.source).collect();

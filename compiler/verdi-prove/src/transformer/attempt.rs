@@ -1,8 +1,8 @@
 //! One attempt at the proof of a transformer around any system, and why its open claims have no proof.
 
-use super::{TransformerTask, own_invariants};
+use super::{REFINES, TransformerTask, own_invariants};
 use crate::arguments::Arguments;
-use crate::counterexample::{obstacle_to_refinement, obstacles};
+use crate::counterexample::{Obstacles, blame, obstacle_to_refinement, obstacles};
 use crate::exact::{Effort, Query};
 use crate::outcome::{Obstacle, Outcome};
 use crate::signs::signs;
@@ -12,6 +12,7 @@ use smol_str::SmolStr;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use verdi_hir::hir::{NetworkId, Program};
+use verdi_logic::scope::Sought;
 use verdi_logic::transformer::{AnySubject, Result, Runnable};
 use verdi_logic::{Proof, Verdict};
 
@@ -70,7 +71,13 @@ impl Prover<'_> {
     /// `program` is that of the task, with the invariants that were `found`.
     pub(super) fn attempt(self, program: &Program, found: Vec<String>, effort: Effort) -> Result<Attempt> {
         let any = Rc::new(self.around_any(program)?);
-        let query = Query { wanted: &|_| false, effort, uses: &[], with_conditions: self.with_conditions };
+        let query = Query {
+            wanted: &|_| false,
+            given_up: &[],
+            effort,
+            uses: &[],
+            with_conditions: self.with_conditions,
+        };
         let proof = self.with_subject(&any, |subject| {
             query.ask_with(subject, &|problem, request| any.prove(problem, request))
         })?;
@@ -81,6 +88,7 @@ impl Prover<'_> {
     pub(super) fn forwarding(self, attempt: &Attempt) -> Result<Verdict> {
         let query = Query {
             wanted: &|_| false,
+            given_up: &[],
             effort: Effort::Full,
             uses: &[],
             with_conditions: self.with_conditions,
@@ -91,8 +99,34 @@ impl Prover<'_> {
         Ok(proof.refines)
     }
 
-    /// The outcomes of the invariants by name, and that of the refinement.
-    pub(super) fn outcomes(self, attempt: &Attempt) -> (BTreeMap<SmolStr, Outcome>, Outcome) {
+    /// The obstacles that small worlds show at once, which are also reported. That of the refinement has the
+    /// name [`REFINES`].
+    pub(super) fn blame(self, attempt: &Attempt) -> Obstacles {
+        let blamed = self.explain(attempt, |subject, runnable, open| {
+            let mut blamed =
+                open.first().map(|_| blame(subject, Some(runnable), open, &|_| {})).unwrap_or_default();
+            if !attempt.proof.refines.is_proved() {
+                let step = obstacle_to_refinement(subject, runnable, Sought::SMALL);
+                blamed.extend(step.map(|it| (SmolStr::new(REFINES), it)));
+            }
+            blamed
+        });
+
+        let causes =
+            Vec::from_iter(blamed.clone().into_iter().filter(|it| matches!(it.1, Obstacle::Step(_))));
+        if !causes.is_empty() {
+            (self.task.on_blame)(&causes);
+        }
+        blamed
+    }
+
+    /// The outcomes of the invariants by name, and that of the refinement. What was `blamed` in an earlier
+    /// attempt stands if the proof has been stopped.
+    pub(super) fn outcomes(
+        self,
+        attempt: &Attempt,
+        blamed: Obstacles,
+    ) -> (BTreeMap<SmolStr, Outcome>, Outcome) {
         let outcome = |name: &str, verdict: &Verdict| match verdict {
             Verdict::Proved(_) => Outcome::Proved,
             Verdict::Open(step) => Outcome::Open(
@@ -103,10 +137,33 @@ impl Prover<'_> {
             BTreeMap::from_iter(attempt.verdicts().map(|it| (it.0.into(), outcome(it.0, it.1))));
         let mut refines = outcome("", &attempt.proof.refines);
 
-        let names = attempt.verdicts().map(|it| it.0);
-        let open = Vec::from_iter(names.filter(|name| self.declares(name) && !attempt.proves(name)));
+        let found = self.explain(attempt, |subject, runnable, open| {
+            let mut found = obstacles(subject, Some(runnable), open);
+            if !attempt.proof.refines.is_proved() {
+                let step = obstacle_to_refinement(subject, runnable, Sought::ALL);
+                found.extend(step.map(|it| (SmolStr::new(REFINES), it)));
+            }
+            found
+        });
+        let earlier = blamed.into_iter().filter(|_| self.task.work.is_stopped());
+        for (name, obstacle) in earlier.chain(found) {
+            let outcome = if name == REFINES { Some(&mut refines) } else { outcomes.get_mut(&name) };
+            if let Some(Outcome::Open(known)) = outcome {
+                *known = Some(obstacle.into());
+            }
+        }
+        (outcomes, refines)
+    }
+
+    /// Looks for obstacles, if these are wanted and any claim is open. `find` gets the open invariants.
+    fn explain(
+        self,
+        attempt: &Attempt,
+        find: impl FnOnce(Subject<'_>, &Runnable<'_>, &[&str]) -> Obstacles,
+    ) -> Obstacles {
+        let open = self.open_invariants(attempt);
         if !self.task.explains || open.is_empty() && attempt.proof.refines.is_proved() {
-            return (outcomes, refines);
+            return Obstacles::new();
         }
 
         // A helper without a proof may be false, so no counterexample may assume it.
@@ -115,19 +172,12 @@ impl Prover<'_> {
         properties.retain(|it| self.declares(&it.name) || attempt.proves(&it.name));
         let runnable = Runnable::new(&any);
 
-        self.with_subject(&any, |subject| {
-            let found = if open.is_empty() { Vec::new() } else { obstacles(subject, Some(&runnable), &open) };
-            for (name, obstacle) in open.iter().zip(found) {
-                if let Some(obstacle) = obstacle {
-                    outcomes.insert(SmolStr::new(name), Outcome::Open(Some(obstacle.into())));
-                }
-            }
-            if !attempt.proof.refines.is_proved()
-                && let Some(obstacle) = obstacle_to_refinement(subject, &runnable)
-            {
-                refines = Outcome::Open(Some(obstacle.into()));
-            }
-        });
-        (outcomes, refines)
+        self.with_subject(&any, |subject| find(subject, &runnable, &open))
+    }
+
+    /// The invariants of the transformer that an attempt does not prove.
+    pub(super) fn open_invariants(self, attempt: &Attempt) -> Vec<&str> {
+        let names = attempt.verdicts().map(|it| it.0);
+        names.filter(|name| self.declares(name) && !attempt.proves(name)).collect()
     }
 }

@@ -1,6 +1,7 @@
 //! `verdic prove`.
 
 mod arguments;
+mod blame;
 
 use crate::{Ended, Folder, verdic};
 use serde_json::{Value, json};
@@ -144,13 +145,14 @@ fn a_counterexample_may_need_an_input_or_a_history_that_no_check_has() {
 }
 
 #[test]
-fn a_counterexample_names_the_invariant_without_a_proof_that_excludes_it() {
+fn an_invariant_names_the_one_without_a_proof_that_it_rests_on() {
     let server = "state bad: bool = false\n    on input Up when n == 1000 { bad := true }";
     let report =
         prove(server, "inductive invariant small: Server.n < 900\n  inductive invariant good: !Server.bad")
             .json();
-    let excluded_by = |at: usize| &report["proofs"][0]["properties"][at]["violation"]["excluded_by"];
-    assert_eq!((excluded_by(0), excluded_by(1)), (&json!([]), &json!(["small"])));
+    let rows = &report["proofs"][0]["properties"];
+    assert_eq!(rows[0]["violation"]["excluded_by"], json!([]));
+    assert_eq!(rows[1]["rests_on"], json!(["small"]));
 }
 
 #[test]

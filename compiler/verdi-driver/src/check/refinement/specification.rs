@@ -29,6 +29,11 @@ pub(super) fn ending(step: &str, subject: &Machine, mapping: &FieldMapping, mism
         details.push(format!("the nearest step of {name} is {}", step_text(program, ran)));
         details.push(format!("  its world {}", changes_text(subject, before, after)));
         details.push(format!("  its shared inputs and outputs: {}", events_text(program, events)));
+        let has = |events: &[Value], tag: u32| events.iter().any(|event| event.tag() == tag);
+        if has(&mismatch.events, 0) && !has(&mismatch.events, 1) && has(events, 0) && has(events, 1) {
+            details.push(format!("{name} answers in the step of the input, and this system does not"));
+            details.push(format!("to let an answer come later, claim `linearizable as {name}` instead"));
+        }
     }
     if !mismatch.longer.is_empty() {
         let steps = Vec::from_iter(mismatch.longer.iter().map(|ran| step_text(program, ran)));

@@ -85,6 +85,9 @@ impl Completion<'_, '_> {
             extend: &extend,
             on_too_large: &|| watch.warn_of_size(),
             remembered,
+            only_remembers: false,
+            claimed: None,
+            on_blame: &|_| {},
         };
 
         let stop = || watch.poll();

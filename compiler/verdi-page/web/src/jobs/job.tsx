@@ -25,9 +25,8 @@ export function Live({ progress }: { progress: Progress }) {
 }
 
 function Running({ job: { kind, progress } }: { job: Job }) {
-  // The prover reports no progress.
   if (kind === 'prove') return <p role="status">Proving… This can take a few minutes.</p>;
-  if (!progress) return <p role="status">Starting…</p>;
+  if (!progress || 'proofs' in progress) return <p role="status">Starting…</p>;
   return (
     <>
       <p>{progress.title}</p>

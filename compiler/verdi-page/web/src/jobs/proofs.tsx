@@ -1,10 +1,11 @@
 // Proofs for any number of nodes, and the step that breaks the induction if one fails.
 
-import type { Proofs } from '../api.ts';
+import type { Proofs, Refusal } from '../api.ts';
 import { type JobProps, JobState } from './job.tsx';
 
 export function ProofsPanel(state: JobProps) {
-  const proofs = (state.job?.result?.found as Proofs | undefined)?.proofs;
+  const found = state.job?.running ? state.job.progress : state.job?.result?.found;
+  const proofs = (found as Proofs | null | undefined)?.proofs;
   return (
     <main class="panel report">
       <h2>Proofs for any number of nodes</h2>
@@ -14,7 +15,7 @@ export function ProofsPanel(state: JobProps) {
           <h3>{titleOf(proof)}</h3>
           {proof.refused ? <Refused {...proof.refused} /> : null}
           <ul class="proofs">
-            {proof.properties.map((property) => (
+            {causesFirst(proof.properties).map((property) => (
               <li key={property.name}>
                 <b>{property.name}</b>{' '}
                 <span
@@ -22,9 +23,15 @@ export function ProofsPanel(state: JobProps) {
                 >
                   {property.verdict}
                 </span>
+                {property.rests_on ? (
+                  <span class="quiet"> rests on {property.rests_on.join(', ')}</span>
+                ) : null}
                 {property.refused ? <Refused {...property.refused} /> : null}
                 {property.violation ? (
                   <div class="induction">
+                    {property.violation.broken?.map((step) => (
+                      <p key={step}>Broken {step}</p>
+                    ))}
                     <p class="quiet">
                       This step breaks the induction. The world before it may be unreachable; if so, add an
                       invariant that excludes that world.
@@ -74,10 +81,16 @@ function titleOf(proof: Proofs['proofs'][number]): string {
   return `${subject} under ${proof.network}`;
 }
 
-function Refused({ file, line, what }: { file: string; line: number; what: string }) {
+/** If some invariants only rest on others, those with a step come first. */
+function causesFirst(properties: Proofs['proofs'][number]['properties']): typeof properties {
+  if (!properties.some((property) => property.rests_on)) return properties;
+  return properties.toSorted((one, other) => Number(!one.violation) - Number(!other.violation));
+}
+
+function Refused({ file, line, what, instead }: Refusal) {
   return (
     <p class="quiet">
-      Not supported in proofs: {what} ({file}:{line})
+      Not supported in proofs: {what} ({file}:{line}). {instead}
     </p>
   );
 }

@@ -142,8 +142,13 @@ fn a_refinement_is_proved_only_if_each_input_is_passed_on_with_its_caller() {
 #[track_caller]
 fn assert_only_states_are_proved(text: &str) {
     let ended = run_text("prove", text);
-    assert_ends(&ended, 3, "It is proved for states only");
-    assert!(!ended.says("So what holds"), "{}", ended.out);
+    // The search for a bug cannot count to 60, but finds most others.
+    if ended.code == 1 && !text.contains("< 60") {
+        assert_ends(&ended, 1, "refines S under timed  violated");
+    } else {
+        assert_ends(&ended, 3, "It is proved for states only");
+    }
+    assert!(!ended.out.contains("So what holds"), "{}", ended.out);
 }
 
 #[test]
@@ -155,6 +160,58 @@ fn the_subject_and_its_effects_are_refused_in_any_loop_of_unknown_order() {
         ),
         "is_open := true; for s in set[1] { emit(inner.start()) }".to_owned(),
     ] {
-        assert_ends(&run("prove", &start, "output o"), 3, "in a loop");
+        let ended = run("prove", &start, "output o");
+        assert!(ended.code != 0 && ended.out.contains("in a loop cannot be proved"), "{}", ended.out);
     }
+}
+
+/// A transformer that sends each packet twice once it has had an input with a field of a type.
+fn doubling(ty: &str) -> String {
+    let text =
+        gated(RIGHT, "output o").replace("to dst }", "to dst }; if count > 0 { send Plain(body) to dst }");
+    text.replace(
+        "on start",
+        &format!("input Double(any: {ty})\non input Double(_) {{ count := 1 }}\non start"),
+    )
+}
+
+#[test]
+fn a_transformer_gets_its_own_inputs_or_these_are_named() {
+    for ty in ["Node", "int", "Option<bool>"] {
+        assert_ends(&run_text("check", &doubling(ty)), 1, "input Double");
+    }
+    assert_ends(&run_text("check", &doubling("List<int>")), 0, "the most general system, without Double");
+}
+
+#[test]
+fn a_proof_shows_a_shallow_bug_as_a_run() {
+    let ended = run_text("prove", &doubling("Node"));
+    assert_ends(&ended, 1, "refines S under timed  violated");
+    assert_ends(&ended, 1, "`timed` cannot add");
+}
+
+#[test]
+fn a_refusal_points_at_its_construct_and_says_what_to_write() {
+    let text = gated(RIGHT, "output o").replace("invariant open", "node Hub {}\ninvariant open");
+    let ended = run_text("prove", &text);
+    assert_ends(&ended, 3, "a.verdi:16:17: a transformer with nodes of its own");
+    assert_ends(&ended, 3, "or use `verdic check --generic`");
+}
+
+#[test]
+fn a_node_of_the_transformer_has_no_field_of_the_wrapper() {
+    let text = gated(RIGHT, "output o").replace("invariant open", "node Hub {}\ninvariant open")
+        + "\nsystem Idle { node A {} }\ncheck \"c\" gated(Idle) { under timed; holds open }";
+    let ended = verdic(&["check", &Folder::new().file("a.verdi", text), "--width", "200"]);
+    assert_ends(&ended, 1, "only the nodes of the subject have the field `is_open`");
+}
+
+#[test]
+fn a_service_that_answers_later_is_pointed_to_linearizability() {
+    let text = r#"
+system Dispenser { node Machine { input Draw; output Ticket; on input Draw { output Ticket } } }
+system Service { node Front { input Draw; output Ticket; on input Draw { yield; output Ticket } } }
+check "c" Service { under async; bound input <= 1; refines Dispenser under async by {} }"#;
+    let folder = Folder::new();
+    assert_ends(&verdic(&["check", &folder.file("a.verdi", text)]), 1, "claim `linearizable as Dispenser`");
 }

@@ -138,7 +138,7 @@ export class Engine {
         Object.assign(job, update),
       );
     } catch (error) {
-      job.error = whyUnfinished(error, job.progress ?? null);
+      job.error = whyUnfinished(error, job.progress && 'worlds' in job.progress ? job.progress : null);
     }
     job.running = false;
     delete job.progress;
