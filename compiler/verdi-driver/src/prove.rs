@@ -350,12 +350,12 @@ fn prove_directly(
     let extend = |added: &[String]| text.as_ref()?.reload(session, added);
     let name = target.file_name(program);
     let cache = options.cache.as_ref().map(|folder| Cache::of_invariants(folder, &name));
-    let remembered = cache
-        .as_ref()
-        .map(Cache::read)
-        .transpose()?
-        .filter(|known| !known.is_empty())
-        .unwrap_or_else(|| target.hints.clone());
+    let mut remembered = cache.as_ref().map(Cache::read).transpose()?.unwrap_or_default();
+    // The cache may be stale, so it cannot take the place of a search that will not be repeated.
+    if remembered.is_empty() || target.is_searched {
+        remembered.retain(|text| !target.hints.contains(text));
+        remembered.extend_from_slice(&target.hints);
+    }
     let on_blame = |blamed: &[(SmolStr, Obstacle)]| {
         // The attempt for all arguments has shown them.
         if !target.is_searched {

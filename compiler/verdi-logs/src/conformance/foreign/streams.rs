@@ -12,6 +12,9 @@ use std::path::{Path, PathBuf};
 /// A line may be so much older than the last one of the file before it.
 const OVERLAP_MAX_NS: i128 = 100_000_000;
 
+/// Files that are closer than this are taken to be in the order of their timestamps, at any time of day.
+const SHIFT_MIN_NS: i128 = 10_000_000_000;
+
 const HOUR_NS: i128 = 3_600_000_000_000;
 
 pub(super) struct Streams {
@@ -119,7 +122,7 @@ impl Streams {
             let others_end = spans.iter().map(|([_, last], _)| *last).max().unwrap_or(first);
             self.files[file] == stream.base
                 && first.div_euclid(HOUR_NS).rem_euclid(24) < 4
-                && others_end - first < HOUR_NS
+                && (SHIFT_MIN_NS..HOUR_NS).contains(&(others_end - first))
         };
         let newest =
             spans.iter().find(|([first, _], file)| seems_older(*first, *file)).map(|(_, file)| *file);

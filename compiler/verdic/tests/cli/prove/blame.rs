@@ -68,3 +68,24 @@ fn an_invariant_without_a_row_is_named_beside_the_step_that_it_excludes() {
         ended.out
     );
 }
+
+#[test]
+fn a_stale_cache_loses_no_proof_for_the_arguments_of_a_check() {
+    let text = r#"
+system Walk(step: int) {
+  node A {
+    input Go | Up
+    state x: int = 0
+    state speed: int = 0
+    on input Go { x += speed }
+    on input Up { if step == 987654 { speed -= 1 } else { speed += 1 } }
+  }
+  invariant ahead: A.x >= 0
+}
+check "c" Walk(step: 2) { under async; bound input <= 3 }"#;
+    let cache = Folder::new();
+    for field in ["speed", "pace"] {
+        let ended = prove(&text.replace("speed", field), &["--cache", &cache.0.path().to_string_lossy()]);
+        assert_eq!(ended.code, 0, "{}", ended.out);
+    }
+}

@@ -241,6 +241,10 @@ fn only_the_times_of_mapped_lines_order_rotated_files() {
     let files = [("north.log.1", RAISED), ("north.log", "2027-01-04 09:59:00 lowered\n")];
     assert_says(&check_named(GATES, &files), 1, &["north.log:1"]);
 
+    let files =
+        [("north.log.1", "2027-01-04 02:00:01.5 raised\n"), ("north.log", "2027-01-04 02:00:01.0 lowered\n")];
+    assert_says(&check_named(GATES, &files), 1, &["north.log:1"]);
+
     // Summer time has ended.
     let files =
         [("north.log.1", "2026-11-01 01:50:00 raised\n"), ("north.log", "2026-11-01 01:10:00 lowered\n")];
