@@ -31,7 +31,9 @@ pub(crate) fn blame(
     on_blame: OnBlame<'_>,
 ) -> Obstacles {
     let blamed = with_search(subject, transformer, open, |mut search| {
-        if search.add_causes(Sought::SMALL) || search.add_causes(Sought::MEDIUM) {
+        let in_each_step = |sizes| Sought { sizes, is_for_each: true };
+        if search.add_causes(&in_each_step(Sought::SMALL)) || search.add_causes(&in_each_step(Sought::MEDIUM))
+        {
             let causes = search.found.iter().map(|(at, it)| (search.declared[*at].name.clone(), it.clone()));
             on_blame(&Vec::from_iter(causes));
         }
@@ -57,7 +59,9 @@ pub(crate) fn explain(
         // If the work has run out, the causes may be missing.
         if later.values().any(|it| matches!(it, Obstacle::Step(_))) || !subject.work.is_stopped() {
             blamed.retain(|_, _| proof.found.is_empty());
-            blamed.extend(later);
+            for (name, obstacle) in later {
+                blamed.entry(name).or_insert(obstacle);
+            }
         }
     }
 
@@ -99,9 +103,7 @@ pub(crate) fn obstacles(
     open: &[&str],
 ) -> Obstacles {
     let search = |mut search: Search<'_>| {
-        // Large worlds take much of the work, so all that small ones show is found first.
-        search.add_causes(Sought::SMALL);
-        search.add_consequences(Sought::SMALL);
+        search.add_causes(&Sought { sizes: Sought::ALL, is_for_each: false });
         search.add_consequences(Sought::ALL);
         search.with_undecided()
     };
@@ -156,10 +158,9 @@ struct Search<'s> {
 
 impl Search<'_> {
     /// Tests each open invariant against each step, from worlds with all others. Returns whether any fails.
-    fn add_causes(&mut self, sizes: Range<usize>) -> bool {
-        let sought = Sought { sizes, is_for_each: true };
+    fn add_causes(&mut self, sought: &Sought) -> bool {
         let found =
-            Vec::from_iter(self.open.iter().filter_map(|at| Some((*at, self.obstacle(*at, &sought)?))));
+            Vec::from_iter(self.open.iter().filter_map(|at| Some((*at, self.obstacle(*at, sought)?))));
         self.found.extend(found);
         !self.found.is_empty()
     }
@@ -168,8 +169,9 @@ impl Search<'_> {
     fn add_consequences(&mut self, sizes: Range<usize>) {
         let sought = Sought { sizes, is_for_each: false };
         let others = Vec::from_iter((0..self.declared.len()).filter(|at| !self.open.contains(at)));
-        let mut goals = self.open;
-        let mut has_tried_others = false;
+        // Without a cause, the open ones would only be tested as before.
+        let mut has_tried_others = self.found.is_empty();
+        let mut goals = if has_tried_others { &others } else { self.open };
 
         while !self.open.iter().all(|at| self.found.contains_key(at)) {
             let count = self.found.len();

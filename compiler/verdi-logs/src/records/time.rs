@@ -136,15 +136,21 @@ fn date_before(text: &[u8]) -> Option<(Date, Period)> {
     )
 }
 
-/// The zone at the start of a text, such as `+01:00` or ` -0500`.
+/// The zone at the start of a text, such as `+01:00`, ` -0500` or ` +02`.
 fn offset(text: &[u8]) -> Offset {
-    let formats: &[&str] = match text {
-        [b'+' | b'-', ..] => &["%:z", "%z", "%:::z"],
-        [b' ', b'+' | b'-', ..] => &[" %:z", " %z", " %:::z"],
-        _ => &[],
+    let [sign @ (b'+' | b'-'), rest @ ..] = text.strip_prefix(b" ").unwrap_or(text) else {
+        return Offset::UTC;
     };
-    let parse = |format: &&str| strtime::BrokenDownTime::parse_prefix(format, text).ok()?.0.offset();
-    formats.iter().find_map(parse).unwrap_or(Offset::UTC)
+    let length = rest.iter().take_while(|it| it.is_ascii_digit() || **it == b':').count();
+    let digits =
+        Vec::from_iter(rest[..length].iter().filter(|it| **it != b':').map(|it| i32::from(it - b'0')));
+
+    let minutes = match digits[..] {
+        [tens, ones] if tens * 10 + ones <= 14 => (tens * 10 + ones) * 60,
+        [a, b, c, d] => (a * 10 + b) * 60 + c * 10 + d,
+        _ => 0,
+    };
+    Offset::from_seconds(if *sign == b'-' { -60 * minutes } else { 60 * minutes }).unwrap_or(Offset::UTC)
 }
 
 /// The fraction that the first digits of a text stand for, and their number.

@@ -76,8 +76,9 @@ fn a_proof_shows_its_progress_and_ends_at_the_first_interrupt() {
         .spawn()
         .expect("the binary was built for this test");
     let mut lines = BufReader::new(child.stderr.take().expect("it is a pipe")).lines();
-    let line = lines.next().expect("a line of progress").expect("it is text");
-    assert!(line.contains("Paxos") && line.contains(" s, "), "{line}");
+    // The causes of the failed induction may come first.
+    let progress = lines.by_ref().map_while(Result::ok).find(|line| line.contains(" s, "));
+    assert!(progress.as_ref().is_some_and(|line| line.contains("Paxos")), "{progress:?}");
     interrupt(&child);
     let out = child.wait_with_output().expect("it ends");
     assert_eq!(stopped(&serde_json::from_slice(&out.stdout).expect("a report")), "interrupted");
