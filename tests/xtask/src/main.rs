@@ -24,8 +24,8 @@ enum Task {
     Soak(suites::soak::Options),
     /// Show that the tests catch each planted mistake
     Mutants {
-        /// Only the mistakes whose file or description contains this text
-        filter: Option<String>,
+        /// Only the mistakes whose file or description contains one of these texts
+        filters: Vec<String>,
     },
     /// Check that no crate has more style problems than are recorded for it
     Tidy {
@@ -40,7 +40,7 @@ fn main() -> Result<()> {
         Task::Test(options) => suites::selected::run(&options),
         Task::Long => suites::long::run(),
         Task::Soak(options) => suites::soak::run(&options),
-        Task::Mutants { filter } => suites::mutants::run(&filter.unwrap_or_default()),
+        Task::Mutants { filters } => suites::mutants::run(&filters),
         Task::Tidy { record } => tidy::run(record),
     }
 }

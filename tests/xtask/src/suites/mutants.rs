@@ -6,11 +6,12 @@ use crate::catalog::{self, Test};
 use crate::mutants::{self, Mutant};
 use crate::runner::{Job, Journal, MissingTool, Runner};
 
-pub(crate) fn run(filter: &str) -> Result<()> {
+pub(crate) fn run(filters: &[String]) -> Result<()> {
     let mut mutants = mutants::load()?;
     let tests = build(&mutants)?;
     mutants.retain(|mutant| {
-        mutant.file.to_string_lossy().contains(filter) || mutant.description.contains(filter)
+        let file = mutant.file.to_string_lossy();
+        filters.is_empty() || filters.iter().any(|it| file.contains(it) || mutant.description.contains(it))
     });
 
     let mut runner = Runner::new(MissingTool::Fail, Journal::default());
