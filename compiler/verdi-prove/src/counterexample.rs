@@ -194,9 +194,11 @@ impl Search<'_> {
     /// A step that violates an invariant, or the open ones with such steps that it is found to rest on.
     fn obstacle(&self, goal: usize, sought: &Sought) -> Option<Obstacle> {
         let assumed = self.assumed(goal);
-        let claim = self.claim(&assumed);
-        let found =
-            self.failures.counterexamples(goal, &assumed, sought, &mut |it| claim.refuted_by(goal, it));
+        let mut claim = self.claim(&assumed);
+        let found = self.failures.counterexamples(goal, &assumed, sought, &mut |example| {
+            // The steps after the first are only named.
+            claim.refuted_by(goal, example).inspect(|_| claim.is_shown = false)
+        });
         let (titles, violations): (Vec<String>, Vec<_>) = found.into_iter().unzip();
         let mut violation = violations.into_iter().next()?;
         let failure = violation.failure.as_mut()?;
@@ -250,7 +252,7 @@ impl Search<'_> {
 
     fn claim<'c>(&'c self, assumed: &'c [usize]) -> Claim<'c> {
         let subject = self.transformer.map_or(self.subject, |it| self.subject.running(it));
-        Claim { subject, transformer: self.transformer, declared: self.declared, assumed }
+        Claim { subject, transformer: self.transformer, declared: self.declared, assumed, is_shown: true }
     }
 
     /// The world before a step has all invariants that have not failed, as far as they may help.

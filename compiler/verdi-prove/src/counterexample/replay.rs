@@ -33,6 +33,8 @@ pub(super) struct Claim<'c> {
     pub(super) declared: &'c [Declared<'c>],
     /// Positions in `declared`.
     pub(super) assumed: &'c [usize],
+    /// Whether a report shows the world, which is then simplified.
+    pub(super) is_shown: bool,
 }
 
 /// A world that can be changed. Its instants and durations are numbers of units.
@@ -125,6 +127,9 @@ impl Claim<'_> {
         let trace = if machine.program().keeps_trace { example.trace.clone() } else { Vec::new() };
         let draft = Draft { states, lists: [sample.packets.clone(), trace], unit_us };
         let draft = self.in_order(machine, draft, breaks)?;
+        if !self.is_shown {
+            return self.breaking_step(machine, &draft, breaks);
+        }
 
         let world = draft.world(machine)?;
         let mut assumed = self.assumed.to_vec();

@@ -23,7 +23,7 @@ pub(crate) struct Options {
 /// tiers. Later rounds have the tests that take shards.
 pub(crate) fn run(options: &Options) -> Result<()> {
     if options.filter.is_none() {
-        super::mutants::run("")?;
+        super::mutants::run(&[])?;
     }
 
     let mut tests = catalog::build(root(), "release", &[])?;
