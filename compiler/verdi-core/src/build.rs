@@ -35,6 +35,7 @@ impl Program {
             constraint: None,
             symmetric: Vec::new(),
             domain_limited: false,
+            short_domains: None,
             only_inputs: Vec::new(),
             lenient_services: Vec::new(),
             keeps_trace: false,

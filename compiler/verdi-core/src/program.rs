@@ -84,6 +84,8 @@ pub struct Program {
     pub symmetric: Vec<(KindId, Span)>,
     /// Whether a `domain` limits the field of some input to fewer values than its type has.
     pub domain_limited: bool,
+    /// The domains for a verdict, if they are short: `Order.boxes = [1, 2]`.
+    pub short_domains: Option<String>,
     /// The inputs that `only` names, if it leaves out others.
     pub only_inputs: Vec<SmolStr>,
     /// The services that have `strict: false`, and so leave out some faults.

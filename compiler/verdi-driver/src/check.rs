@@ -87,11 +87,11 @@ pub(crate) fn run(
     let reductions = Reductions::of(&program, request, request.reductions, check.span)?;
     let budget = &request.base.budget;
 
+    let mut endless = Vec::new();
     if !defers_first_worlds(&program, check, request) {
         limit_first_worlds(&program, check, budget)?;
-        let endless = rules_without_end(reductions.searched(&program), budget);
-        for rule in endless.into_iter().filter(|_| !search::endless::tolerates_piles(&program, request)) {
-            reporter.warn(&session.files, unbounded_warning(&program, rule, check));
+        if !search::endless::tolerates_piles(&program, request) {
+            endless = rules_without_end(reductions.searched(&program), budget);
         }
     }
 
@@ -129,6 +129,12 @@ pub(crate) fn run(
         .into_iter()
         .for_each(|refinement| refinement.add_to_report(&program, may_time_stop, &mut report));
     accept_one_violation(&mut report.rows);
+
+    // A verdict needs no advice, and rounds give better advice than the warning.
+    let is_open = report.rows.iter().any(|row| row.verdict == Verdict::Inconclusive);
+    for rule in endless.into_iter().filter(|_| is_open && !report.notes.iter().any(Note::advises_bounds)) {
+        reporter.warn(&session.files, unbounded_warning(&program, rule, check));
+    }
     if let Some(forgetful) = searched.as_ref().and_then(|result| result.forgetful.as_ref()) {
         Arc::make_mut(&mut program).clocks.clone_from(&forgetful.program().clocks);
     }
@@ -156,7 +162,7 @@ fn accept_one_violation(rows: &mut [Row]) {
     }
 }
 
-/// The warning that a check has infinitely many worlds. It comes before the search, which may take long.
+/// The warning that a check has infinitely many worlds.
 fn unbounded_warning(program: &Program, rule: RuleId, check: &hir::Check) -> Diagnostic {
     let name = &program.network.rules[rule].name;
     let clause = format!("bound {name} <= 1");

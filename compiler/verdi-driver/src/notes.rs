@@ -28,6 +28,10 @@ pub use time::TimeNote;
 pub(crate) use words::{feature_name, stop_reason};
 
 use std::fmt::{self, Display};
+use verdi_explore::Asymmetry;
+
+/// If so many pairs of worlds are expected to share a fingerprint, that limits a pass.
+const COLLISIONS_OF_NOTE: f64 = 1e-3;
 
 /// A note of a check, by its subject.
 #[derive(Clone, Debug, PartialEq)]
@@ -59,6 +63,39 @@ impl Note {
                 | ReductionNote::Sliced { .. }
                 | ReductionNote::Detours
         )
+    }
+
+    /// Whether it only says how the search went. The user cannot act on it, and it limits no verdict.
+    pub(crate) fn is_about_method(&self) -> bool {
+        match self {
+            Self::Reduction(ReductionNote::Collisions { expected }) => *expected < COLLISIONS_OF_NOTE,
+            Self::Reduction(
+                ReductionNote::VisitedSome { .. }
+                | ReductionNote::Symbolic { .. }
+                | ReductionNote::Piles
+                | ReductionNote::CountersLeftOut,
+            )
+            | Self::Round(
+                RoundNote::Found { .. }
+                | RoundNote::FoundPunctually { .. }
+                | RoundNote::FoundInBursts { .. }
+                | RoundNote::NothingInBursts { .. }
+                | RoundNote::DecidedByRound,
+            )
+            | Self::Restart(
+                RestartNote::RestartedWithoutSymmetry(Asymmetry::Faults)
+                | RestartNote::ReducedBecauseEndless
+                | RestartNote::ReduceDidNotEnd(_),
+            )
+            | Self::Size(SizeNote::Growth { .. })
+            | Self::Time(TimeNote::RunsOfZones) => true,
+            _ => self.is_routine(),
+        }
+    }
+
+    /// Whether it names the bounds that would make its check a pass.
+    pub(crate) fn advises_bounds(&self) -> bool {
+        matches!(self, Self::Round(RoundNote::WouldPass { .. }))
     }
 
     /// Whether it advises the user to try `reduce`.

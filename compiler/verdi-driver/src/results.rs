@@ -182,8 +182,8 @@ pub enum Limit {
     Depth(u64),
     /// `constraint`.
     Constraint,
-    /// `domain`.
-    Domain,
+    /// `domain`, with the values if they are few.
+    Domain(Option<String>),
     /// `only`, with these inputs.
     Only(Vec<SmolStr>),
     /// `strict: false`, for these services.
@@ -207,7 +207,8 @@ impl Display for Limit {
             Self::Depth(most) => write!(f, "depth <= {most}"),
             Self::Constraint => f.write_str("constraint"),
             Self::RuntimeError => f.write_str("a runtime error"),
-            Self::Domain => f.write_str("domain"),
+            Self::Domain(None) => f.write_str("domain"),
+            Self::Domain(Some(values)) => write!(f, "domain {values}"),
             Self::Only(inputs) => write!(f, "only {}", inputs.join(" and ")),
             Self::Lenient(services) => write!(f, "strict: false for {}", services.join(" and ")),
         }

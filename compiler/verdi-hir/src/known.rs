@@ -101,6 +101,37 @@ pub mod services {
 
     /// The node that models a database.
     pub const DATABASE: &str = "Database";
+    /// The node that models a cache.
+    pub const CACHE: &str = "Cache";
+    /// The type of the database's answers that may be `Aborted`.
+    pub const REPLY: &str = "Reply";
+    /// The database's call that begins a transaction.
+    pub const BEGIN: &str = "Begin";
+    /// The database's calls that commit one.
+    pub const COMMITS: [&str; 2] = ["Commit", "TryCommit"];
+    /// The database's call that undoes one.
+    pub const ROLLBACK: &str = "Rollback";
+    /// The database's calls that change rows in a transaction.
+    pub const WRITES: [&str; 8] =
+        ["Write", "Insert", "Delete", "Upsert", "UpdateWhere", "DeleteWhere", "Update", "UpdateAll"];
+    /// The timers of services, each with the faults that it causes.
+    pub const FAULT_TIMERS: [(&str, &str); 15] = [
+        ("disconnect", "lost connections to"),
+        ("cut_statement", "lost connections to"),
+        ("reap", "the end of a crashed client's transactions in"),
+        ("evict", "evictions from"),
+        ("expire_entries", "expired entries of"),
+        ("age_entries", "expired entries of"),
+        ("snapshot", "snapshots of"),
+        ("redeliver", "repeated deliveries from"),
+        ("repeat", "repeated deliveries from"),
+        ("expel", "members that are expelled from"),
+        ("bury", "members that are expelled from"),
+        ("stall", "stalls of"),
+        ("recover", "the end of a stall of"),
+        ("catch_up", "caches that catch up with"),
+        ("stay_behind", "caches that lag behind"),
+    ];
     /// The database's calls that answer with a map of rows, and lock none of them.
     pub const UNORDERED_READS: [&str; 4] = ["Scan", "SelectWhere", "GetAll", "GetWhere"];
     /// The database's calls that keep a row locked until their transaction ends.

@@ -12,8 +12,17 @@ use crate::blocks::BlockKind;
 use crate::token::{Spanned, Tok};
 
 /// The note for format strings.
-pub(crate) const NO_FORMAT: &str =
-    "Verdi has no string interpolation: give the message or output a field for each value instead";
+pub(crate) const NO_FORMAT: &str = "Verdi has no string interpolation: use a tuple or a constructor as a key, and give a message or output a \
+     field for each value";
+
+/// The note for the channels of Go.
+pub const CHANNELS: &str = "a channel is a field `jobs: List<int>`: send with `jobs.push(job)`, and receive with \
+                            `await until jobs is [job, ..]` and then `jobs.pop_front()`";
+
+/// Whether the braces after a word have a syntax of their own in another language, and no statements.
+pub(crate) fn opens_foreign_block(word: &str) -> bool {
+    matches!(word, "select" | "struct")
+}
 
 /// The equivalent of an operator.
 pub(crate) fn operator(text: &str) -> Option<Tok> {
@@ -157,9 +166,25 @@ const STATEMENTS: &[Row] = &[
     (
         &["raise", "throw", "panic"],
         None,
-        "to continue in the same node, call a `proc`; to rule something out, use `assert`",
+        "there are no exceptions: end the request with `return`, after an `output` that reports the error. Use `assert` \
+         only for what must never happen",
     ),
-    (&["try", "except", "catch"], None, "there are no exceptions: a value that may be absent is an `Option`"),
+    (
+        &["try", "except", "catch", "finally"],
+        None,
+        "there are no exceptions: a call reports a failure in its answer, and `within 1s` makes a timeout `None`. Test \
+         the answer with `if`, and `return` where your code raises an error",
+    ),
+    (
+        &["defer"],
+        None,
+        "nothing runs at the end of a handler: write the call on each path, also before each `return`",
+    ),
+    (
+        &["select"],
+        None,
+        "to wait for one of several events, write `await until a || b`; to limit the wait for a call, add `within 1s`",
+    ),
     (
         &["receive"],
         None,

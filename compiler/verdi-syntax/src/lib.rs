@@ -40,6 +40,7 @@ mod recover;
 mod slips;
 mod token;
 
+pub use foreign::CHANNELS;
 pub use format::format;
 pub use names::{called_names, free_names, names};
 pub use slips::{keywords, reserved_words};

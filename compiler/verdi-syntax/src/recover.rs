@@ -21,6 +21,7 @@ use crate::blocks::BlockKind;
 use crate::builder::{Builder, ParsedLine};
 use crate::combine;
 use crate::explain::Failure;
+use crate::foreign::opens_foreign_block;
 use crate::grammar::StartParser;
 use crate::layout::{classify_else, is_infix, soft_keyword};
 use crate::lexer::raw;
@@ -197,6 +198,11 @@ impl<'a> LineParser<'a> {
         if !declared && !matches!(block, BlockKind::Statements | BlockKind::Rules) {
             return;
         }
+        let mut words = tokens[range.clone()].iter().take_while(|t| t.1 != Tok::LBrace);
+        if words.any(|t| self.text.get(t.0 as usize..t.2 as usize).is_some_and(opens_foreign_block)) {
+            return;
+        }
+
         let inner = block.nested(head);
         for group in brace_contents(&tokens[range.clone()]) {
             let arms = lines(group).any(|line| line.iter().any(|t| t.1 == Tok::FatArrow));
@@ -256,12 +262,14 @@ fn apply_fix(text: &str, tokens: &[Spanned], line: usize, fix: &Fix) -> Option<A
             let written = text.get(t.0 as usize..t.2 as usize).unwrap_or_default();
             written == word || is_name && t.1 == Tok::LowerName && written.eq_ignore_ascii_case(word)
         };
+        let is_name_on_line =
+            tokens[line.min(first)..first].iter().any(|t| t.1 == Tok::LowerName && is_word(t));
         let kept = rest.clone().position(is_word);
         let found = match (kept.and_then(|at| rest.nth(at)), tok) {
             (Some(kept), _) => *kept,
             (None, tok) if signs => (start, tok, end),
             // The first word of a line has decided which other words are keywords.
-            (None, Tok::LowerName) if soft_keyword(word).is_some() => {
+            (None, Tok::LowerName) if soft_keyword(word).is_some() && !is_name_on_line => {
                 let begins = meant.is_empty() && first == line && tokens[first].1 != Tok::UpperName;
                 let decided = begins || tokens[line].1 == Tok::RuleName;
                 (offset, soft_keyword(word).filter(|_| !decided)?, offset)

@@ -12,7 +12,9 @@ use crate::token::{SOFT_KEYWORDS, Spanned, Tok};
 
 mod control;
 mod functions;
+mod ideas;
 mod literals;
+mod loops;
 mod operators;
 mod temporal;
 mod types;
@@ -30,12 +32,20 @@ impl Failure<'_> {
             .or_else(|| self.thread_or_loop_as_value())
             .or_else(|| self.nested_temporal())
             .or_else(|| self.misplaced_fairness())
+            .or_else(|| self.temporal_invariant())
+            .or_else(|| self.fairness_clause())
+            .or_else(|| self.loop_head())
+            .or_else(|| self.several_results())
+            .or_else(|| self.optional_operator())
+            .or_else(|| self.channel())
+            .or_else(|| self.context_manager())
+            .or_else(|| self.go_struct())
+            .or_else(|| self.go_collection())
             .or_else(|| self.assignment_sign())
             .or_else(|| self.arrow())
             .or_else(|| self.word_operator())
             .or_else(|| self.path())
             .or_else(|| self.let_mut())
-            .or_else(|| self.loop_head())
             .or_else(|| self.choice())
             .or_else(|| self.slice_of_list())
             .or_else(|| self.foreign_word())
@@ -56,6 +66,7 @@ impl Failure<'_> {
             .or_else(|| self.event())
             .or_else(|| self.unknown_member())
             .or_else(|| self.nameless_field())
+            .or_else(|| self.type_without_colon())
             .or_else(|| self.fraction())
             .or_else(|| self.tuple_index())
             .or_else(|| self.format_string())

@@ -2,6 +2,7 @@
 
 mod confirm;
 mod late;
+mod rest;
 
 use crate::chooser::{Chooser, Course, Coverage, Goal};
 use crate::model::{EdgeId, Graph, ROOT, Reading, Uncommitted};
@@ -318,7 +319,10 @@ impl<'a, 'w> Campaign<'a, 'w> {
             let mut again = self.run(Goal::Repeat(path), true);
             self.watch_after(&mut again);
             match again.end {
-                Err(Halt::Differs(_) | Halt::Stopped(_)) => return Finding::Halted(again),
+                Err(Halt::Differs(_) | Halt::Stopped(_)) => {
+                    self.add_rest(&mut again);
+                    return Finding::Halted(again);
+                }
                 Err(Halt::Failed(error)) => {
                     failure = Some(error);
                     record.outputs = again.outputs;

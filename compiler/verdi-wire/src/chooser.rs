@@ -1,6 +1,6 @@
 //! Which transition a run is to force next. Nothing here decides a verdict.
 
-use crate::model::{Action, Edge, EdgeId, Graph, StateId};
+use crate::model::{Action, Call, Edge, EdgeId, Effect, Graph, ROOT, StateId};
 use crate::run::Obstacle;
 use crate::watch::Halt;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -63,6 +63,26 @@ impl Course {
             if let Goal::Repeat(path) = &goal { path.iter().copied().collect() } else { VecDeque::new() };
         Self { goal, plan, steps: 0, finishing: None }
     }
+}
+
+/// The calls of the model from the last transition of a path until all has ended that has begun.
+pub(crate) fn calls_after(graph: &mut Graph<'_, '_>, path: Vec<EdgeId>) -> Result<Vec<Call>, Halt> {
+    let mut skipped = path.len().saturating_sub(1);
+    let mut chooser = Chooser::new(0);
+    let mut course = Course::new(Goal::Repeat(path));
+    let mut calls = Vec::new();
+    let mut state = Some(ROOT);
+    while let Some(id) = state.map(|state| chooser.next(graph, state, &mut course)).transpose()?.flatten() {
+        let edge = &graph.edges[id];
+        for effect in edge.effects.iter().filter(|_| skipped == 0) {
+            if let Effect::Request(call) = effect {
+                calls.push(call.clone());
+            }
+        }
+        skipped = skipped.saturating_sub(1);
+        state = edge.target;
+    }
+    Ok(calls)
 }
 
 fn violates(edge: &Edge, property: PropertyId) -> bool {

@@ -16,9 +16,10 @@ pub struct DriveOptions {
     /// Bound a rule, as in `drop=1` or `input=2/node`
     #[arg(long = "bound", value_name = "RULE=N[/node]")]
     pub bounds: Vec<BoundFlag>,
-    /// Print the program's requests as draft rules; needs no check
+    /// Print a model of the program's requests; needs no check
     ///
-    /// The nodes of the model may still be empty. With `--time`, you can also send requests yourself.
+    /// If the nodes have only inputs, this prints a whole file. Otherwise it drafts the rules that your model lacks.
+    /// With `--time`, it drafts rules for the requests that you send yourself.
     #[arg(long)]
     pub record: bool,
     /// Run for this many seconds; any time left goes to random runs

@@ -1,29 +1,35 @@
-//! `--record`: sends each input, holds nothing, and writes what passes as draft rules.
+//! `--record`: sends each input, and holds nothing. What passes becomes a whole model if there is only an
+//! outline, and otherwise draft rules for the user's model.
 
+mod answers;
 mod drafts;
 mod masks;
+mod model;
 mod names;
+mod outline;
 mod scripts;
 mod section;
+mod statements;
 mod template;
 mod text;
 mod tokens;
 
-use crate::chooser::{Chooser, Course, Goal};
+use crate::chooser::calls_after;
 use crate::drive::failure;
 use crate::lines::fill::Filled;
-use crate::model::{Action, Call, Edge, EdgeId, Effect, Graph, ROOT};
+use crate::model::{Action, Call, Edge, EdgeId, Graph, ROOT};
 use crate::network::{Network, Restart, Seen, TICK};
 use crate::options::DriveOptions;
 use crate::rules::{NodeId, Rules};
 use crate::subject::Subject;
 use crate::watch::{DriveReporter, Halt, Watch};
+use outline::{Outline, Request};
 use section::Section;
 use std::cell::Cell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 use verdi_driver::Error;
-use verdi_hir::hir::LineRule;
+use verdi_hir::hir::{LineRule, Piece};
 use verdi_lines::term::Term;
 
 /// Each request is sent so often, since the second often takes another branch.
@@ -46,19 +52,22 @@ struct Recording<'a, 'w> {
     network: Network<'a, 'w>,
     rules: &'a Rules,
     options: &'a DriveOptions,
-    /// What passes is added to the last.
     sections: Vec<Section>,
+    /// The position of the section to which what passes is added.
+    current: usize,
+    /// The requests of `start` and of inputs, by their sections.
+    requests: BTreeMap<usize, Request>,
 }
 
 /// The result of a recording.
 pub struct Recorded {
-    /// The draft rules.
-    pub drafts: String,
+    /// The model, or the draft rules.
+    pub text: String,
     /// Why a database is not as it was before the recording.
     pub restore_error: Option<anyhow::Error>,
 }
 
-/// Runs the program of a check, and returns draft rules for what it has sent.
+/// Runs the program of a check, and returns what it has sent as a model or as draft rules.
 ///
 /// # Errors
 /// The check cannot be driven, or a process or server is unusable.
@@ -76,8 +85,12 @@ pub fn record(
         rules,
         options,
         sections: Vec::new(),
+        current: 0,
+        requests: BTreeMap::new(),
     };
-    let made = recording.make();
+    // The requests that the user sends belong to no input.
+    let outline = Outline::of(subject).filter(|_| options.time.is_none());
+    let made = recording.make(outline.is_some());
     match recording.network.hub.tls_error().map_or(made, |error| Err(error.into())) {
         Err(Halt::Failed(error)) => Err(failure(&error, &[], &recording.network.outputs()).into()),
         _ => {
@@ -85,22 +98,34 @@ pub fn record(
                 watch.advise(&warning);
             }
             let restore_error = recording.network.close().err();
-            Ok(Recorded { drafts: text::render(&recording.sections, rules), restore_error })
+            let model = outline.and_then(|it| it.completed(&recording.sections, &recording.requests, rules));
+            Ok(Recorded {
+                text: model.unwrap_or_else(|| text::render(&recording.sections, rules)),
+                restore_error,
+            })
         }
     }
 }
 
+/// A request with 1 for each variable.
+fn sample(rules: &Rules, node: NodeId, line: &[Piece]) -> Filled {
+    Filled::new(line, |hole| rules.scope(node).value(hole).unwrap_or(Term::Int(1)))
+}
+
 impl Recording<'_, '_> {
-    fn make(&mut self) -> Result<(), Halt> {
+    fn make(&mut self, is_for_model: bool) -> Result<(), Halt> {
         let rules = self.rules;
         let self_starting = self.self_starting()?;
         self.network.reset(&Restart { stale: Vec::new(), self_starting: self_starting.clone() })?;
         self_starting.iter().try_for_each(|node| self.network.start(*node, true))?;
         let expected =
             self_starting.first().map_or(Ok(Vec::new()), |node| self.calls_after(*node, Vec::new()))?;
-        self.sections.push(Section::new("without a request".to_owned(), String::new(), expected));
+        self.open(Section::new("without a request".to_owned(), None, expected));
         self.await_quiet(&self_starting)?;
 
+        if is_for_model {
+            return self.send_for_model();
+        }
         for node in rules.processes().filter(|node| rules.first_of_kind(*node) == *node) {
             let mapped = &rules.nodes[node].mapped;
             if let Some(start) = &mapped.start {
@@ -114,6 +139,43 @@ impl Recording<'_, '_> {
             }
         }
         self.options.time.map_or(Ok(()), |time| self.listen(time))
+    }
+
+    /// Records each request as the checks of a model send it: twice, with the first data, in processes that have
+    /// served it before. A request may need what an earlier one has made, so all are also sent in turn.
+    fn send_for_model(&mut self) -> Result<(), Halt> {
+        let rules = self.rules;
+        let mut all = Vec::new();
+        for node in rules.processes().filter(|node| rules.first_of_kind(*node) == *node) {
+            let mapped = &rules.nodes[node].mapped;
+            let inputs = mapped.inputs.iter().map(|rule| (Some(rule.name.to_string()), &rule.line));
+            for (input, line) in mapped.start.iter().map(|line| (None, line)).chain(inputs) {
+                self.open(Section::after(&sample(rules, node, line), Vec::new()));
+                self.requests.insert(self.current, (node, input));
+                all.push((self.current, node, line));
+            }
+        }
+
+        for (section, first, line) in all.iter().copied() {
+            for node in rules.processes().filter(|node| rules.first_of_kind(*node) == first) {
+                self.send_rounds(section, node, &sample(rules, node, line), 1)?;
+                self.sections[section].cold_rounds += 1;
+                self.network.reset(&Restart::default())?;
+            }
+        }
+        for (section, node, line) in all.iter().copied() {
+            self.send_rounds(section, node, &sample(rules, node, line), ROUNDS)?;
+        }
+        for (section, node, line) in all.into_iter().skip(1) {
+            self.network.reset(&Restart::default())?;
+            self.send_rounds(section, node, &sample(rules, node, line), ROUNDS)?;
+        }
+        Ok(())
+    }
+
+    fn open(&mut self, section: Section) {
+        self.current = self.sections.len();
+        self.sections.push(section);
     }
 
     /// The processes that act as soon as they run. If the model has no calls yet, all workers count.
@@ -142,20 +204,26 @@ impl Recording<'_, '_> {
         if let Some(scope) = found {
             return self.send(node, &scope.fill(&rule.line), path);
         }
-        let sample = Filled::new(&rule.line, |hole| rules.scope(node).value(hole).unwrap_or(Term::Int(1)));
-        self.send(node, &sample, None)
+        self.send(node, &sample(rules, node, &rule.line), None)
     }
 
     /// Records what follows a request. `path` leads to it in the model.
     fn send(&mut self, node: NodeId, request: &Filled, path: Option<Vec<EdgeId>>) -> Result<(), Halt> {
         let expected = path.map_or(Ok(Vec::new()), |path| self.calls_after(node, path))?;
-        self.sections.push(Section::new(
-            format!("after {}", request.message(2).head),
-            request.plain(),
-            expected,
-        ));
-        for _ in 0..ROUNDS {
-            self.sections.last_mut().into_iter().for_each(Section::begin_round);
+        self.open(Section::after(request, expected));
+        self.send_rounds(self.current, node, request, ROUNDS)
+    }
+
+    fn send_rounds(
+        &mut self,
+        section: usize,
+        node: NodeId,
+        request: &Filled,
+        rounds: usize,
+    ) -> Result<(), Halt> {
+        self.current = section;
+        for _ in 0..rounds {
+            self.sections[section].begin_round();
             self.network.stimulate(node, request, None)?;
             self.await_quiet(&[])?;
         }
@@ -173,7 +241,7 @@ impl Recording<'_, '_> {
             "recording your own requests for {seconds}s, or until Ctrl-C: {}",
             places.join(", ")
         ));
-        self.sections.push(Section::new("later".to_owned(), String::new(), Vec::new()));
+        self.open(Section::new("later".to_owned(), None, Vec::new()));
         let began = Instant::now();
         while began.elapsed() < time {
             self.take()?;
@@ -183,25 +251,9 @@ impl Recording<'_, '_> {
 
     /// The calls of a node, and of other kinds, from the end of a path until all has ended that has begun.
     fn calls_after(&mut self, node: NodeId, path: Vec<EdgeId>) -> Result<Vec<Call>, Halt> {
-        let mut skipped = path.len().saturating_sub(1);
-        let (mut chooser, mut course) = (Chooser::new(0), Course::new(Goal::Repeat(path)));
-        let mut calls = Vec::new();
-        let mut state = Some(ROOT);
-        while let Some(id) =
-            state.map(|state| chooser.next(&mut self.graph, state, &mut course)).transpose()?.flatten()
-        {
-            let edge = &self.graph.edges[id];
-            for effect in edge.effects.iter().filter(|_| skipped == 0) {
-                if let Effect::Request(call) = effect
-                    && (call.asker == node
-                        || self.rules.first_of_kind(call.asker) != self.rules.first_of_kind(node))
-                {
-                    calls.push(call.clone());
-                }
-            }
-            skipped = skipped.saturating_sub(1);
-            state = edge.target;
-        }
+        let first = |node: NodeId| self.rules.first_of_kind(node);
+        let mut calls = calls_after(&mut self.graph, path)?;
+        calls.retain(|call| call.asker == node || first(call.asker) != first(node));
         Ok(calls)
     }
 
@@ -249,7 +301,7 @@ impl Recording<'_, '_> {
     /// Adds what passes in a moment. Returns whether a request had a new shape: a process that polls is never silent.
     fn take(&mut self) -> Result<bool, Halt> {
         self.network.pump(TICK, || "recording".to_owned())?;
-        let (hub, Some(section)) = (&mut self.network.hub, self.sections.last_mut()) else {
+        let (hub, Some(section)) = (&mut self.network.hub, self.sections.get_mut(self.current)) else {
             return Ok(false);
         };
 

@@ -3,7 +3,7 @@
 use crate::options::Timeouts;
 use crate::run::Scene;
 use crate::uncompared::Uncompared;
-use crate::watch::Sides;
+use crate::watch::{Rest, Sides};
 use serde_json::{Value as Json, json};
 use std::collections::BTreeSet;
 use verdi_diagnostics::render::{Paint, Style, clip, width, wrap};
@@ -77,6 +77,15 @@ impl Driven {
             if let Some(sides) = &evidence.sides {
                 lines.extend(labelled("the model:  ", Paint::Strong, &sides.model, style));
                 lines.extend(labelled("the program:", Paint::Strong, &sides.program, style));
+                if let Some(Rest { model, program }) = sides.rest.as_deref() {
+                    for (label, calls) in [
+                        ("the model's remaining calls:  ", model),
+                        ("the program's remaining calls:", program),
+                    ] {
+                        let text = if calls.is_empty() { "none".to_owned() } else { calls.join(", ") };
+                        lines.extend(labelled(label, Paint::Faint, &text, style));
+                    }
+                }
                 sides
                     .passed
                     .iter()
@@ -174,10 +183,16 @@ impl Evidence {
             "verdict": verdict_name(row),
             "reason": row.reason,
             "steps": self.story.iter().map(scene).collect::<Vec<_>>(),
-            "difference": self.sides.as_ref().map(|it| json!({ "model": it.model, "program": it.program, "unmapped": it.passed, "causes": it.causes })),
+            "difference": self.sides.as_ref().map(sides_json),
             "output": self.outputs,
         })
     }
+}
+
+fn sides_json(sides: &Sides) -> Json {
+    let Sides { model, program, passed, causes, rest, process: _ } = sides;
+    let remaining = rest.as_ref().map(|it| json!({ "model": it.model, "program": it.program }));
+    json!({ "model": model, "program": program, "unmapped": passed, "causes": causes, "remaining": remaining })
 }
 
 fn uncompared_json(item: &Uncompared) -> Json {

@@ -40,7 +40,10 @@ pub(crate) struct Instance {
 /// # Errors
 /// There is no program to record, or its system needs arguments that only a check can give.
 pub fn load(fs: &dyn FileSystem, paths: &[PathBuf], options: &DriveOptions) -> anyhow::Result<Session> {
-    let session = Session::load(fs, paths);
+    let mut session = Session::load(fs, paths);
+    // An outline has inputs without handlers.
+    let is_expected = |it: &Diagnostic| options.record && it.code == codes::V0608;
+    session.diagnostics.retain(|it| !is_expected(it));
     if !options.record || options.check.is_some() || session.has_errors() {
         return Ok(session);
     }
@@ -62,7 +65,9 @@ pub fn load(fs: &dyn FileSystem, paths: &[PathBuf], options: &DriveOptions) -> a
     }
     let overrides =
         Overrides { system: Some(name.to_string()), purpose: Purpose::RandomRun, ..Overrides::default() };
-    Ok(Session::load_for(fs, paths, &overrides))
+    let mut session = Session::load_for(fs, paths, &overrides);
+    session.diagnostics.retain(|it| !is_expected(it));
+    Ok(session)
 }
 
 /// The checks that the options select, each with its program.
@@ -158,6 +163,7 @@ impl Subject<'_> {
         let system = &self.session.program.systems[self.mapping.system];
         let rules = Rules::new(self.mapping, system, program, lowered.probes.iter().map(parameter).collect());
         self.refuse_absent_nodes(&rules)?;
+        refuse_unset_variables(&rules)?;
         // The guards of the library's services stand for the pool of the client, and for the order of a connection.
         // So do those on transactions in a user's copy of the database.
         let is_own = |call: &&verdi_hir::hir::Call| {
@@ -196,6 +202,23 @@ impl Subject<'_> {
         }
         Ok(())
     }
+}
+
+fn refuse_unset_variables(rules: &Rules) -> anyhow::Result<()> {
+    for node in rules.processes() {
+        let mapped = &rules.nodes[node].mapped;
+        let others = mapped.timeouts.iter().chain(&mapped.states).map(|(_, request)| request);
+        let inputs = mapped.inputs.iter().map(|rule| &rule.line);
+        for request in mapped.start.iter().chain(&mapped.resets).chain(inputs).chain(others) {
+            if let Some(name) = rules.scope(node).fill(request).unset_variable() {
+                bail!(
+                    "a request to `{}` reads `{name}`, which is not set; set it, or give a default: `${{{name}:-value}}`",
+                    rules.name(node)
+                );
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Whether a type is the handle of a database's transaction.

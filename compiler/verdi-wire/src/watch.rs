@@ -1,5 +1,6 @@
 //! Why work ends early, and the progress that is shown until then.
 
+use crate::rules::NodeId;
 use std::cell::{Cell, RefCell};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -34,6 +35,16 @@ pub(crate) struct Sides {
     pub(crate) passed: Vec<String>,
     /// If a process is silent: the likely causes.
     pub(crate) causes: Vec<String>,
+    /// The process whose request is missing, or is one too many.
+    pub(crate) process: Option<NodeId>,
+    pub(crate) rest: Option<Box<Rest>>,
+}
+
+/// The names of the calls that a process has left to make, from a difference on.
+#[derive(Clone, Debug)]
+pub(crate) struct Rest {
+    pub(crate) model: Vec<String>,
+    pub(crate) program: Vec<String>,
 }
 
 impl From<anyhow::Error> for Halt {

@@ -7,6 +7,7 @@ use crate::commands::emit::EmitArgs;
 use crate::commands::explain::ExplainArgs;
 use crate::commands::explore::ExploreArgs;
 use crate::commands::fmt::FmtArgs;
+use crate::commands::guide::GuideArgs;
 use crate::commands::history::HistoryArgs;
 use crate::commands::lsp::LspArgs;
 use crate::commands::man::ManArgs;
@@ -247,7 +248,7 @@ pub(crate) enum Command {
     /// Format files
     Fmt(FmtArgs),
     /// Print a cheat sheet of the language, and how to work with it
-    Guide,
+    Guide(GuideArgs),
     /// Explain an error code
     Explain(ExplainArgs),
     /// Print the standard library

@@ -47,7 +47,7 @@ fn run_command(args: &Args) -> Exit {
         Command::Trace(trace_check::TraceCommand::Check(args)) => trace_check::run(args, &console),
         Command::History(args) => history::run(args, &console),
         Command::Fmt(args) => fmt::run(args, &console),
-        Command::Guide => Ok(guide::run(&console)),
+        Command::Guide(args) => Ok(guide::run(args, &console)),
         Command::Explain(args) => explain::run(args, &console),
         Command::Stdlib(args) => stdlib::run(args, &console),
         Command::Explore(args) => explore::run(args, &console),

@@ -19,7 +19,8 @@ allowed only in functions, procs and handlers."#;
 - variables declared with `var`
 - entries of a map or list in one of these, and fields of a record in one of these
 
-Parameters, and names bound by `let` or in a pattern, keep their value.
+Parameters, and names bound by `let` or in a pattern, keep their value. They are copies: to change an element of a
+list, write `jobs[i].attempts += 1`.
 
 ```verdi
 var best = 0

@@ -52,4 +52,20 @@ await until job is Some(next_id)   // after this, `next_id` is the job
 packet. Only a network with `packets: fifo` has such an order. Under any other network, the order is arbitrary,
 so a verdict would say nothing about the order of deliveries. Check under `sync`, wrap the system in `in_order`,
 or name the other properties of the check with `holds`."#;
+    V0614 "change without effect" r#"Nothing reads this variable after it is changed. All values are copies, so the
+change does not reach the list, map or field from which the variable has got its value. Change that one:
+
+```verdi
+for i in 0..jobs.len() { jobs[i].attempts += 1 }
+```"#;
+    V0615 "division in a comment" r#"`//` begins a comment, so `members // 2` is `members`. Integers are divided
+with `/`, which rounds towards zero. If this is meant as a comment, add a word to it."#;
+    V0616 "string is not interpolated" r#"Only the strings of a `program` replace names in braces. Elsewhere,
+`"lock:{user}"` is the same text for every user. Use a value as the key: `user`, `("lock", user)`, or
+`Lock(user)` with `type Key = Lock(user: int) | Seat(number: int)`."#;
+    V0617 "range with one element" r#"A range excludes its end, unlike in TLA+. So `1..2` is `[1]`, and `1..=2` is
+`[1, 2]`."#;
+    V0618 "implication inside `exists`" r#"`a ==> b` is true if `a` is false. So `exists t in Task: t.running ==>
+t.leased` is true as soon as one task is not running. To say that every running task is leased, write `forall`. To
+say that some task is both, write `&&`."#;
 }

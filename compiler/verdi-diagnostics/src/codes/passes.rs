@@ -32,4 +32,16 @@ the rows in any order. Two transactions that lock them one by one can then deadl
 If your query has `ORDER BY` on the key, loop over a list: `[key for key in found.keys()]`. Otherwise lock the rows
 with one `UpdateWhere` or `DeleteWhere`, which tries every order.
 "#;
+    V0756 "transaction is never committed" r#"
+This transaction writes, but nothing commits it. So no row changes, and an invariant about the rows holds for that
+reason alone. Many libraries commit at the end of a block. A model has to say so:
+
+```verdi
+let t = await Db.Begin
+await Db.Write(t, "stock", 0)
+await Db.Commit(t)
+```
+
+If the writes are meant to be undone, end the transaction with `Rollback`.
+"#;
 }

@@ -31,7 +31,8 @@ Do not bound `timeout` in a check with `late`, where that can stop time, or with
 it can make the property fail. Let the node stop sending instead. A bound on an `unfair` timer does neither.
 "#;
     V0703 "no checks" r#"
-The file is well formed but has no `check`, so nothing was explored. A check names a system, a network and the
+The files are well formed, but none has a `check` or a `test`. Nothing was explored, so the run fails. To look only
+for errors, pass `--only-types`. A check names a system, a network and the
 expected results:
 
 ```

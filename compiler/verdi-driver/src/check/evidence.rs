@@ -9,10 +9,10 @@ pub(crate) use place::place;
 
 use crate::trace::{Ending, Layer, Trace, fault_text, trace_of, waiters};
 use conjunct::{Call, Conjunct, false_conjunct};
-use verdi_core::{Program, PropertyId, PropertyKind, show};
+use verdi_core::{FaultKind, Program, PropertyId, PropertyKind, show};
 use verdi_diagnostics::Files;
 use verdi_explore::{FaultSite, Run};
-use verdi_machine::{Explanation, Machine, Model, Source, World};
+use verdi_machine::{Explanation, Fault, Machine, Model, Source, World};
 use verdi_syntax::{free_names, one_line};
 
 /// The most values that are listed.
@@ -35,7 +35,16 @@ pub(crate) fn trace_for(
 /// Explains the runtime error in which a run ends. `None` if it has none.
 pub(super) fn fault_ending(program: &Program, files: &Files, run: &Run) -> Option<Ending> {
     let (fault, site) = run.fault.as_ref()?;
-    Some(Ending::new(fault_headline(program, run, *site, &fault_text(fault)), vec![place(files, fault.span)]))
+    let details = remedy(files, fault).into_iter().chain([place(files, fault.span)]).collect();
+    Some(Ending::new(fault_headline(program, run, *site, &fault_text(fault)), details))
+}
+
+/// How to read an entry that may be missing. The maps of other languages have a default.
+fn remedy(files: &Files, fault: &Fault) -> Option<String> {
+    let source = one_line(files.slice(fault.span));
+    let (map, key) = source.strip_suffix(']')?.split_once('[')?;
+    (fault.kind == FaultKind::MissingKey && !key.contains(']'))
+        .then(|| format!("a missing entry has no default: give one, as in `{map}.get({key}, 0)`"))
 }
 
 /// Explains the last world of a run, with the operations of clients that led to it. `None` if a step faults.
@@ -64,6 +73,16 @@ pub(crate) fn explain_run(
         // A step that changes nothing may still be a round of a thread.
         let settled = machine.choices(&world).enabled.is_empty().then_some(run.choices.len());
         ending.waiting = waiters(machine, files, &run.choices, settled);
+
+        let is_deadlock = machine.program().properties[property].kind == PropertyKind::NoDeadlock;
+        if is_deadlock && settled.is_some() && machine.program().waits() && ending.waiting.is_empty() {
+            let advice = "`deadlock free` is for systems that never end; to claim that the work gets done, use \
+                          `settled` or liveness";
+            ending = Ending::new(
+                "deadlock: every handler has finished, and nothing waits".into(),
+                vec![advice.into()],
+            );
+        }
     }
     Some(ending)
 }

@@ -145,7 +145,7 @@ pub(crate) fn limits(program: &Program, coverage: &Coverage) -> Vec<Limit> {
         packets.filter(|_| limits.packets),
         depth.filter(|_| limits.depth),
         constraint.filter(|_| limits.constraint),
-        program.domain_limited.then_some(Limit::Domain),
+        program.domain_limited.then(|| Limit::Domain(program.short_domains.clone())),
         (!program.only_inputs.is_empty()).then(|| Limit::Only(program.only_inputs.clone())),
         (!program.lenient_services.is_empty()).then(|| Limit::Lenient(program.lenient_services.clone())),
         limits.error.map(|_| Limit::RuntimeError),

@@ -39,7 +39,7 @@ use engine::{MeteredEngine, Sites};
 use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use verdi_core::{Program, PropertyId};
+use verdi_core::{Program, PropertyId, PropertyKind};
 use verdi_machine::{Effect, Explanation, Machine, Model, NodeEvent, Source, World};
 
 /// The work for all counterexamples of a check, in statements of the interpreter.
@@ -77,7 +77,7 @@ fn explain_within(session: &Session, program: &Program, property: PropertyId, tr
 
     let forced = case.steps_without_choice();
     let remark = case.unfired_timer().or_else(|| case.ignored_durations());
-    let doubts = Vec::from_iter(case.abandoned_receive());
+    let doubts = Vec::from_iter(case.abandoned_receive().into_iter().chain(case.ignored_commit()));
     let reasons = [case.reasons(), doubts].concat();
 
     let Case { reads, claim, .. } = case;
@@ -195,7 +195,7 @@ impl<'a> Case<'a> {
         needs.extend(races.into_iter().chain(delay));
         if self.engine.is_spent() || needs.is_empty() && self.trace.len() > races::STEPS_MAX {
             needs.push(not_all_tried());
-        } else if needs.is_empty() && self.trace.len() > 1 {
+        } else if needs.is_empty() && self.trace.len() > 1 && !self.has_finished() {
             needs.push(self.no_race());
         }
 
@@ -205,6 +205,12 @@ impl<'a> Case<'a> {
         }
         reasons.extend(needs);
         reasons
+    }
+
+    /// Whether the run ends in a deadlock only because all work is done.
+    fn has_finished(&self) -> bool {
+        let is_deadlock = self.program().properties[self.property].kind == PropertyKind::NoDeadlock;
+        is_deadlock && self.program().waits() && self.trace.ending.waiting.is_empty()
     }
 
     fn no_race(&self) -> Reason {

@@ -12,6 +12,7 @@ const BOUNDS_MAX: usize = 2;
 pub enum Gap {
     Handler { name: String, kind: String, place: Option<String> },
     Timer { name: String, kind: String },
+    Faults { what: &'static str, service: String },
     Wait { source: String, place: String, gap: WaitGap },
     Rule(String),
     Overlap,
@@ -49,6 +50,14 @@ pub enum Cause {
 
 /// The text of a note on some gaps.
 pub(super) fn text(gaps: &[Gap], cause: Option<&Cause>) -> String {
+    let faults = gaps.iter().map(|gap| match gap {
+        Gap::Faults { what, service } => Some(format!("{what} `{service}`")),
+        _ => None,
+    });
+    if let (Some(faults), Some(Cause::NoTimeouts { .. })) = (faults.collect::<Option<Vec<String>>>(), cause) {
+        return format!("not covered: {}; to include them, write `under timed`", faults.join(", "));
+    }
+
     let named: Vec<String> = gaps.iter().take(GAPS_MAX).map(Gap::to_string).collect();
     let more = match gaps.len() - named.len() {
         0 => String::new(),
@@ -83,6 +92,7 @@ impl Display for Gap {
                 write!(f, "`{name}` of `{kind}` ({place}) never ran")
             }
             Self::Timer { name, kind } => write!(f, "the timer `{name}` of `{kind}` never had an effect"),
+            Self::Faults { what, service } => write!(f, "{what} `{service}` never happened"),
             Self::Wait { source, place, gap } => {
                 let never = match gap {
                     WaitGap::NeverBegan => "began",

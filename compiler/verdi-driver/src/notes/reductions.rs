@@ -123,7 +123,7 @@ impl ReductionNote {
             ),
             Self::Piles => "equal packets pile up without end, so each pile stood for any number of copies".into(),
             Self::Renumbered { name } => {
-                format!("`{name}` keeps rising, so its values were renumbered; an overflow would go unnoticed")
+                format!("not covered: an overflow of `{name}`, which keeps rising")
             }
             Self::Unconfirmed { lines } => {
                 let lines = Vec::from_iter(lines.iter().map(ToString::to_string)).join(", ");

@@ -53,7 +53,12 @@ impl RoundNote {
             }
             Self::WouldPass { bounds } => {
                 let clauses: Vec<String> = bounds.iter().map(|bound| format!("bound {bound}")).collect();
-                format!("to make this a bounded pass, add {}", names(&clauses, " and "))
+                let rules: Vec<String> = bounds.iter().map(|bound| bound.rule.to_string()).collect();
+                format!(
+                    "{} can happen again and again, so this check may never end; to make this a bounded pass, add {}",
+                    names(&rules, " and "),
+                    names(&clauses, " and ")
+                )
             }
             Self::MayHideBug { variant, was_searched: false } => format!(
                 "these bounds may be too small to show a bug: \"{variant}\" claims a violation, but was not \

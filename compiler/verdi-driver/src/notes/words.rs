@@ -14,7 +14,7 @@ pub(crate) fn stop_reason(reason: StopReason) -> String {
         StopReason::Memory => "the search reached the memory limit",
         StopReason::Time => "the search reached the time limit",
         StopReason::Interrupted => "the search was interrupted",
-        StopReason::Endless => "packets or numbers grow without end, and this property needs exact worlds",
+        StopReason::Endless => "it cannot be checked while packets or numbers grow without end",
         StopReason::Uncovered => "a random run found a world that the search had missed",
         StopReason::NeedsTicks => "zones cannot decide this",
         StopReason::PeerLost => "the connection to a worker was lost",

@@ -4,7 +4,7 @@ use super::counterexample::{counterexample_text, summary_text};
 use super::lines::{indented, wrap_painted};
 use super::trace_text::{shown_line, trace_text};
 use super::verdict::verdict_text;
-use crate::notes::{Note, SetupNote};
+use crate::notes::{Note, SetupNote, SizeNote};
 use crate::numbers::amount;
 use crate::options::SearchOrder;
 use crate::report::{CheckReport, Report, Row, TestOutcome, TestReport, Verdict, Work};
@@ -53,11 +53,21 @@ pub fn check_text(report: &CheckReport, timed: bool, style: &Style) -> String {
     out
 }
 
-/// The notes of a report. Those on how the search went are one word among its figures, unless they are asked
-/// for.
+/// The notes of a report. Unless all are asked for, these are the ones that limit a verdict or give advice. If
+/// bounds are known that make the check a pass, the reasons for its size are not needed.
 pub(super) fn shown_notes<'r>(report: &'r CheckReport, style: &Style) -> impl Iterator<Item = &'r Note> {
     let is_verbose = style.verbose;
-    report.notes.iter().filter(move |note| is_verbose || !note.is_routine())
+    let has_bounds = report.notes.iter().any(Note::advises_bounds);
+    let is_needless = move |note: &Note| {
+        let is_on_size = matches!(
+            note,
+            Note::Size(
+                SizeNote::KeepsGrowing { .. } | SizeNote::Unbounded { .. } | SizeNote::Multiplier { .. }
+            )
+        );
+        note.is_about_method() || has_bounds && is_on_size
+    };
+    report.notes.iter().filter(move |note| is_verbose || !is_needless(note))
 }
 
 /// A violation that its check expects has steps only if the user asks for that check, for a layer or for the
@@ -168,6 +178,9 @@ fn work_text(report: &CheckReport, timed: bool, style: &Style) -> String {
     if levels > 0 {
         parts.push(format!("depth {}", levels.saturating_sub(1)));
     }
+    if is_one_run(report) {
+        parts.push("one run, so no race".to_owned());
+    }
     if timed {
         parts.push(seconds(elapsed));
     }
@@ -175,6 +188,16 @@ fn work_text(report: &CheckReport, timed: bool, style: &Style) -> String {
         parts.push(format!("seed {}", report.seed));
     }
     parts.join(" · ")
+}
+
+/// Whether a pass has come from worlds that each have at most one step. A reduction may have left out others.
+fn is_one_run(report: &CheckReport) -> bool {
+    let Work { distinct, transitions, levels, counts_zones, .. } = report.work;
+    let is_chain = transitions > 0 && distinct == transitions + 1 && u128::from(levels) == distinct;
+    let is_reduced = counts_zones || report.notes.iter().any(|note| matches!(note, Note::Reduction(_)));
+    let has_pass =
+        report.rows.iter().any(|row| matches!(row.verdict, Verdict::Exhaustive | Verdict::Bounded));
+    is_chain && !is_reduced && has_pass
 }
 
 fn seconds(elapsed: Duration) -> String {

@@ -1,17 +1,21 @@
 //! The checker of one body: its environment, its variables, and the checks that need final types.
 
 pub(super) mod args;
+mod bindings;
 pub(super) mod build;
 mod call;
 mod collections;
 pub(super) mod cond;
+mod conversions;
 mod ctor;
+mod dead_writes;
 pub(super) mod effects;
 pub(super) mod expr;
 mod fields;
 pub(super) mod flow;
 mod foreign;
 mod foreign_functions;
+pub(super) mod foreign_services;
 pub(super) mod foreign_words;
 pub(super) mod infer;
 mod let_else;
@@ -26,6 +30,7 @@ mod stmt;
 pub(super) mod summaries;
 pub(super) mod taint;
 pub(super) mod time;
+mod traps;
 mod until;
 pub(super) mod usefulness;
 
@@ -149,6 +154,12 @@ pub(crate) struct LocalInfo {
     pub(crate) of_proof: bool,
     /// Whether a statement binds it without stating its type.
     pub(crate) inferred: bool,
+    origin: bindings::Origin,
+    /// Whether another variable had its name where it was declared.
+    hides_variable: bool,
+    /// Where it is read, if it is a `var`.
+    reads: Vec<Span>,
+    is_read_by_proof: bool,
 }
 
 /// A check that needs the final types.
@@ -284,6 +295,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
     }
 
     pub(crate) fn name_local(&mut self, name: &SmolStr, id: LocalId) {
+        self.info[id].hides_variable |= self.find_local(name).is_some_and(|outer| outer != id);
         if let Some(scope) = self.scopes.last_mut()
             && name != "_"
         {
@@ -354,13 +366,8 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
             let wrapped = format!("Some({})", self.checker.text_of(span));
             error = error.fix(format!("wrap it: `{wrapped}`"), span, wrapped);
         }
-        if let Ty::Data(id, args) = &found
-            && Some(*id) == self.checker.program.builtin.option
-            && args.first() == Some(&expected)
-        {
-            error = error.note(
-                "it may be `None`: give a default with `.or(…)`, or unwrap it with `if let Some(x) = …`",
-            );
+        if self.wraps(&found, &expected) {
+            error = self.with_unwrapping(error, &found, span);
         }
         let is_list_of_nodes = matches!(&found, Ty::List(t) if matches!(**t, Ty::Kind(..) | Ty::Node));
         if is_list_of_nodes && matches!(expected, Ty::Node | Ty::Kind(..)) {
@@ -398,7 +405,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         let mut exprs: Vec<&mut Expr> = std::iter::once(&mut body).chain(&mut guard).collect();
         self.settle(&mut exprs, pattern);
         self.define_literals();
-        self.unused();
+        self.lint(&exprs);
         self.known_locals();
         self.bind_until_names(exprs[0]);
         self.complete(exprs);
@@ -462,17 +469,21 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         }
     }
 
-    fn unused(&mut self) {
+    /// `exprs` are the body, and then its guard.
+    fn lint(&mut self, exprs: &[&mut Expr]) {
         let root = self.checker.sources.get(self.env.module).is_some_and(|source| source.root);
         // After an error, the use may be what was wrong.
         if !root || self.holes || self.has_errors() {
             return;
         }
+
+        exprs.iter().for_each(|expr| self.report_traps(expr));
+        self.report_dead_writes(exprs[0]);
         for (id, local) in &self.locals {
             let info = &self.info[id];
             if !info.used && !info.exempt && local.ty != Ty::Error {
-                let what = if info.parameter { "parameter" } else { "variable" };
-                self.checker.report(super::items::lints::unused(&local.name, local.span, what));
+                let warning = self.unused_variable(id);
+                self.checker.report(warning);
             }
         }
     }

@@ -27,6 +27,7 @@ pub(super) mod table;
 mod template;
 mod tests;
 mod transformer;
+mod uncommitted;
 mod unused_calls;
 mod unused_fields;
 mod unused_procs;

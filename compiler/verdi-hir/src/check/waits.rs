@@ -5,3 +5,4 @@ pub(super) mod paths;
 mod spawn;
 pub(super) mod threads;
 pub(super) mod waiting;
+mod wrong_calls;

@@ -70,6 +70,7 @@ impl<'a> Lowering<'a> {
             domains.insert((domain.input, domain.field), self.domain(domain).unwrap_or_default());
         }
         let assumed = self.assume_domains(check, &mut domains);
+        self.core.short_domains = self.short_domains(check, &domains);
 
         let mut values = Vec::new();
         for (index, input) in self.members().inputs.iter().enumerate() {
@@ -84,6 +85,36 @@ impl<'a> Lowering<'a> {
             values.push(self.input_values(check, index as u32, &domains, none_drawn));
         }
         Inputs { assumed, ..Inputs::new(values, callers.unwrap_or(1) as u32) }
+    }
+
+    /// The domains of a check with their values, if all are written and have few numbers, strings or booleans.
+    fn short_domains(
+        &self,
+        check: &hir::Check,
+        values: &FxHashMap<(u32, u32), Vec<Value>>,
+    ) -> Option<String> {
+        const COLUMNS_MAX: usize = 32;
+        let literal = |value: &Value| match value {
+            Value::Int(number) => Some(number.to_string()),
+            Value::Bool(truth) => Some(truth.to_string()),
+            Value::Str(text) => Some(format!("{:?}", &**text)),
+            _ => None,
+        };
+
+        let mut clauses = Vec::new();
+        for domain in &check.domains {
+            let input = &self.members().inputs[domain.input as usize];
+            let own = values[&(domain.input, domain.field)].iter().take(COLUMNS_MAX);
+            let own: Vec<String> = own.map(literal).collect::<Option<_>>()?;
+            clauses.push(format!(
+                "{}.{} = [{}]",
+                input.name,
+                input.fields[domain.field as usize].0,
+                own.join(", ")
+            ));
+        }
+        let text = clauses.join(" and ");
+        (check.assumed_domains.is_empty() && (1..=COLUMNS_MAX).contains(&text.len())).then_some(text)
     }
 
     /// The values of the input at a position, given the domains of some fields. If no rule draws the input,

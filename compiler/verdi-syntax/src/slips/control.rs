@@ -1,4 +1,4 @@
-//! Conditions, loops and timers of other languages.
+//! Conditions, threads and timers of other languages.
 
 use verdi_diagnostics::Diagnostic;
 use verdi_diagnostics::codes::{V0101, V0119, V0120};
@@ -122,45 +122,5 @@ impl Failure<'_> {
         let fixed = format!("{{ {} }}", self.between(self.at + 1, to));
         let error = Diagnostic::error(V0119, self.span(), "the body of a function is written in braces");
         Some(error.fix(format!("write `{fixed}`"), self.span_between(self.at, to), fixed))
-    }
-
-    /// `for (x of xs)`, `for (let i = 0; i < n; i++)`, `for x in xs:`.
-    pub(super) fn loop_head(&self) -> Option<Diagnostic> {
-        let open = self.line.start + 1;
-        if self.head()?.1 != Tok::For || self.tokens.get(open)?.1 != Tok::LParen {
-            return None;
-        }
-        let close = self.close_of(open).filter(|close| self.at <= *close)?;
-        let first = open
-            + 1
-            + usize::from(
-                self.tokens
-                    .get(open + 2)
-                    .is_some_and(|t| t.1.is_word() && t.1 != Tok::In && self.slice(*t) != "of"),
-            );
-        let drawn = |t: Spanned| t.1 == Tok::In || self.slice(t) == "of";
-        let counted = || {
-            let name = self.between(first, first + 1);
-            let begin = self.next_at_level(first, |t| matches!(t.1, Tok::Assign | Tok::ColonEq))?;
-            let test = self.next_at_level(begin, |t| t.1 == Tok::LineEnd)?;
-            let sign = self.next_at_level(test, |t| matches!(t.1, Tok::Lt | Tok::Le))?;
-            let step = self.next_at_level(sign, |t| t.1 == Tok::LineEnd)?;
-            let range = if self.tokens[sign].1 == Tok::Lt { ".." } else { "..=" };
-            Some(format!(
-                "{name} in {}{range}{}",
-                self.between(begin + 1, test),
-                self.between(sign + 1, step)
-            ))
-        };
-        let fixed = match self.next_at_level(first, drawn).filter(|at| *at < close) {
-            Some(at) => Some(format!("{} in {}", self.between(first, at), self.between(at + 1, close))),
-            None => counted(),
-        };
-        let span = self.span_between(open, close + 1);
-        let error = Diagnostic::error(V0119, span, "a loop iterates over a collection: `for x in xs { … }`");
-        Some(match fixed {
-            Some(fixed) => error.fix(format!("write `for {fixed}`"), span, fixed),
-            None => error.note("`for i in 0..n { … }` counts from 0 to n - 1"),
-        })
     }
 }

@@ -11,8 +11,21 @@ impl Failure<'_> {
     pub(super) fn assignment_sign(&self) -> Option<Diagnostic> {
         let span = self.span();
         if self.expects(":") && !self.expects("=") && matches!(self.tok(0)?, Tok::Assign | Tok::EqEq) {
-            let error = Diagnostic::error(V0115, span, "the claim follows a `:`");
-            return Some(error.fix("write `:`", span, ":"));
+            let is_in_list = matches!(self.tok(-2), Some(Tok::LParen | Tok::Comma));
+            let name = self.word(-1);
+            return Some(match (is_in_list, self.expects("+")) {
+                (true, true) => Diagnostic::error(
+                    V0115,
+                    span,
+                    format!("a named argument is written `{name}: …`"),
+                )
+                .fix("write `:`", span, ":"),
+                (true, false) => Diagnostic::error(V0115, span, format!("`{name}` needs a type"))
+                    .note(format!("write it before the default, as in `{name}: int = …`")),
+                (false, _) => {
+                    Diagnostic::error(V0115, span, "the claim follows a `:`").fix("write `:`", span, ":")
+                }
+            });
         }
         match self.tok(0)? {
             tok @ (Tok::ColonEq | Tok::EqEq) if self.expects("=") => Some(

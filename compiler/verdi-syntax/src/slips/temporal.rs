@@ -1,9 +1,11 @@
 //! Temporal operators and fairness in the wrong place.
 
-use verdi_diagnostics::Diagnostic;
 use verdi_diagnostics::codes::V0101;
+use verdi_diagnostics::{Diagnostic, Span};
 
+use crate::blocks::BlockKind;
 use crate::explain::Failure;
+use crate::token::Tok;
 
 impl Failure<'_> {
     /// `eventually a ==> eventually b`. Inside an expression, the operator is read as a name.
@@ -21,6 +23,36 @@ impl Failure<'_> {
         let note = "temporal operators cannot be nested. To say that `b` follows whenever `a` is true, write \
                     `liveness name: a ~> b`";
         Some(Diagnostic::error(V0101, self.span_of(operator), message).note(note))
+    }
+
+    /// `invariant name: always p` and `invariant name: eventually p`.
+    pub(super) fn temporal_invariant(&self) -> Option<Diagnostic> {
+        let head = self.head().filter(|it| it.1 == Tok::KwInvariant && self.tok(-2) == Some(Tok::Colon))?;
+        let word = self.span_of(self.token(-1)?);
+        match (self.word(-1), self.word(0)) {
+            ("eventually", _) | ("always", "eventually") => {
+                let error = Diagnostic::error(V0101, word, "what must happen eventually is no invariant");
+                Some(error.fix("write `liveness`", self.span_of(head), "liveness"))
+            }
+            ("always", _) => {
+                let error = Diagnostic::error(V0101, word, "an invariant is always claimed, in every world");
+                Some(error.fix("remove `always`", Span { end: self.span().start, ..word }, ""))
+            }
+            _ => None,
+        }
+    }
+
+    /// `fair Open` and `WF_vars(Open)` in a check.
+    pub(super) fn fairness_clause(&self) -> Option<Diagnostic> {
+        let word = self.word(0);
+        let is_fairness = matches!(word, "fair" | "fairness" | "weak" | "strong")
+            || word.starts_with("WF")
+            || word.starts_with("SF");
+        (is_fairness && self.at == self.line.start && self.innermost_block() == BlockKind::Check).then(|| {
+            Diagnostic::error(V0101, self.span(), "a check has no clause for fairness")
+                .note("inputs, deliveries and timeouts are weakly fair already, so you can remove this")
+                .note("to change that for one handler, write `strong fair on …` or `unfair on …`")
+        })
     }
 
     /// `unfair input Cancel`.

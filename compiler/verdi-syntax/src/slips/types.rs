@@ -1,7 +1,7 @@
 //! Types of other languages.
 
-use verdi_diagnostics::Diagnostic;
 use verdi_diagnostics::codes::{V0117, V0119};
+use verdi_diagnostics::{Diagnostic, Span};
 
 use crate::explain::Failure;
 use crate::token::{Spanned, Tok};
@@ -89,6 +89,63 @@ impl Failure<'_> {
         let error = Diagnostic::error(V0119, self.span_of(self.tokens[open]), message);
         span.start = name.2;
         Some(error.fix(format!("write `{}{fixed}`", self.slice(*name)), span, fixed))
+    }
+
+    /// `type Parcel struct { weight int }`.
+    pub(super) fn go_struct(&self) -> Option<Diagnostic> {
+        if self.head()?.1 != Tok::KwType || self.word(0) != "struct" || self.tok(1)? != Tok::LBrace {
+            return None;
+        }
+
+        let close = self.close_of(self.at + 1)?;
+        let mut fields = Vec::new();
+        let mut from = self.at + 2;
+        while from < close {
+            let end = self.next_at_level(from, |t| t.1 == Tok::LineEnd).unwrap_or(close);
+            let mut name = self.between(from, end.min(from + 1));
+            if let Some(initial) = name.get_mut(..1) {
+                initial.make_ascii_lowercase();
+                fields.push(format!("{name}: {}", self.between(from + 1, end)));
+            }
+            from = end + 1;
+        }
+
+        let fixed = format!("({})", fields.join(", "));
+        let span = Span { start: self.token(-1)?.2, ..self.span_of(self.tokens[close]) };
+        let error =
+            Diagnostic::error(V0119, self.span(), "the fields of a record are written in parentheses");
+        Some(error.fix(format!("write `type {}{fixed}`", self.word(-1)), span, fixed))
+    }
+
+    /// `[]int` and `map[string]int`.
+    pub(super) fn go_collection(&self) -> Option<Diagnostic> {
+        let open = self.at + usize::from(self.tok(0)? == Tok::KwMap);
+        let is_type = self.tok(-1)? == Tok::Colon && !self.expects("!");
+        self.tokens.get(open).filter(|t| t.1 == Tok::LSquare && is_type)?;
+        let close = self.close_of(open)?;
+        let element =
+            self.tokens.get(close + 1).filter(|t| matches!(t.1, Tok::LowerName | Tok::UpperName))?;
+
+        let fixed = match self.between(open + 1, close) {
+            key if open > self.at => format!("Map<{key}, {}>", self.slice(*element)),
+            _ => format!("List<{}>", self.slice(*element)),
+        };
+        let span = self.span_between(self.at, close + 2);
+        let error = Diagnostic::error(V0119, span, format!("this type is written `{fixed}`"));
+        Some(error.fix(format!("write `{fixed}`"), span, fixed))
+    }
+
+    /// `state count int` and `fn f(n int)`.
+    pub(super) fn type_without_colon(&self) -> Option<Diagnostic> {
+        let is_type = self.tok(0)? == Tok::UpperName || matches!(self.word(0), "int" | "bool" | "string");
+        let is_declared = self.expects(":") && !self.expects("+");
+        let name = self.token(-1).filter(|t| t.1 == Tok::LowerName && is_type && is_declared)?;
+        let error = Diagnostic::error(V0119, self.span(), "a type follows a `:`");
+        Some(error.fix(
+            format!("write `{}: {}`", self.slice(name), self.word(0)),
+            self.span_of(name).after(),
+            ":",
+        ))
     }
 
     /// `message Lock, Unlock`, and `message Put { x: int }`.

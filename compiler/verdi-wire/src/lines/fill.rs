@@ -7,6 +7,7 @@ use percent_encoding::{AsciiSet, CONTROLS, NON_ALPHANUMERIC, utf8_percent_encode
 use postgres_protocol::escape::{escape_identifier, escape_literal};
 use serde_json::Value as Json;
 use std::collections::VecDeque;
+use std::ops::Range;
 use verdi_hir::hir::{Hole, Piece};
 use verdi_lines::sql::{self, Token};
 use verdi_lines::term::Term;
@@ -213,12 +214,34 @@ impl Filled {
         words.iter().enumerate().map(argument).collect()
     }
 
+    /// The text with a value for each `${NAME}` that is set or has a default.
+    fn with_environment(&self) -> Self {
+        let mut filled = self.clone();
+        for (place, _) in braced_variables(&self.text).into_iter().rev() {
+            let (value, unset) = with_variables(&self.text[place.clone()]);
+            if unset.is_empty() {
+                // JSON is to have a number if there are no quotes.
+                let number = value.parse().ok().filter(|number: &i64| number.to_string() == value);
+                let earlier = self.text[..place.start].matches(MARK).count();
+                filled.values.0.insert(earlier, number.map_or(Term::Str(value), Term::Int));
+                filled.text.replace_range(place, MARK.encode_utf8(&mut [0; 4]));
+            }
+        }
+        filled
+    }
+
+    /// The first `${NAME}` that is not set, and has no default.
+    pub(crate) fn unset_variable(&self) -> Option<&str> {
+        let is_unset = |place: &Range<usize>| !with_variables(&self.text[place.clone()]).1.is_empty();
+        braced_variables(&self.text).into_iter().find(|(place, _)| is_unset(place)).map(|(_, name)| name)
+    }
+
     /// `POST /path body name: value;` if `head_words` is 2, or `200 body name: value;` if it is 1. Headers can
-    /// take their secrets from the environment.
+    /// take their secrets from the environment, and so can all parts with `${NAME}`.
     pub(crate) fn message(&self, head_words: usize) -> Message {
         const IN_TARGETS: &AsciiSet = &CONTROLS.add(b'"');
-        let mut values = self.values.clone();
-        let mut words = self.text.splitn(head_words + 1, ' ');
+        let Self { text, mut values } = self.with_environment();
+        let mut words = text.splitn(head_words + 1, ' ');
         let head = values.put_encoded(&words.by_ref().take(head_words).collect::<Vec<_>>().join(" "));
         let (body, headers) = split_headers(words.next().unwrap_or_default().trim());
 
@@ -239,6 +262,21 @@ impl Filled {
             headers: headers.into_iter().map(header).collect(),
         }
     }
+}
+
+/// Each `${NAME}` and `${NAME:-default}` whose name begins with a capital, with that name.
+fn braced_variables(text: &str) -> Vec<(Range<usize>, &str)> {
+    let mut found = Vec::new();
+    for (start, opening) in text.match_indices("${") {
+        let Some((inside, _)) = text[start + opening.len()..].split_once('}') else { break };
+        let name = inside.split(":-").next().unwrap_or_default();
+        let is_name = name.starts_with(|sign: char| sign.is_ascii_uppercase())
+            && name.chars().all(|sign| sign.is_ascii_alphanumeric() || sign == '_');
+        if is_name && !inside.contains([MARK, '$']) {
+            found.push((start..start + "${}".len() + inside.len(), name));
+        }
+    }
+    found
 }
 
 pub(crate) fn is_json(body: &str) -> bool {
@@ -348,6 +386,21 @@ mod tests {
         assert_eq!(filled("${VERDI_NOT_SET:-<%>}!").expanded(), format!("<{AWKWARD}>!"));
         let path = std::env::var("PATH").unwrap();
         assert_eq!(filled("${PATH:-%} %").expanded(), format!("{path} {AWKWARD}"));
+    }
+
+    #[test]
+    fn a_request_gets_a_variable_in_the_notation_of_its_place() {
+        let request = filled(
+            r#"POST /${NOT_SET:-a b}/% {"a": ${NOT_SET:-7}, "b": %, "c": "${PATH}", "$ref": "$PATH"}"#,
+        );
+        let Message { head, body, .. } = request.message(2);
+        assert!(head.starts_with("POST /a%20b/a%27"), "{head}");
+        let expected =
+            serde_json::json!({ "a": 7, "b": AWKWARD, "c": std::env::var("PATH").unwrap(), "$ref": "$PATH" });
+        assert_eq!(serde_json::from_str::<Json>(&body).unwrap(), expected);
+
+        assert_eq!(request.unset_variable(), None);
+        assert_eq!(filled("GET /${NOT_SET}").unset_variable(), Some("NOT_SET"));
     }
 
     #[test]

@@ -41,6 +41,17 @@ impl Network<'_, '_> {
         self.change(id, |exchange| exchange.holds_answer = false)
     }
 
+    /// Lets everything pass from now on, until the processes are replaced.
+    pub(crate) fn release_all(&mut self) -> anyhow::Result<()> {
+        self.hub.holds.fill(false);
+        for exchange in self.links.values_mut().flat_map(|link| &mut link.open) {
+            exchange.is_mapped &= !exchange.holds_request;
+            exchange.holds_request = false;
+            exchange.holds_answer = false;
+        }
+        Vec::from_iter(self.links.keys().copied()).into_iter().try_for_each(|link| self.advance(link))
+    }
+
     /// Gives the answer of a service that the model plays. Returns its line.
     pub(crate) fn play(&mut self, id: ExchangeId, response: &Filled) -> anyhow::Result<String> {
         let line = self.links.get_mut(&id.link).map(|link| link.play(response));

@@ -27,10 +27,10 @@ pub(super) struct Draft<'s> {
 }
 
 /// An entry whose generated values have names.
-struct NamedEntry<'s> {
-    entry: &'s Entry,
+pub(super) struct NamedEntry<'s> {
+    pub(super) entry: &'s Entry,
     line: Sample<'s>,
-    answer: Option<Sample<'s>>,
+    pub(super) answer: Option<Sample<'s>>,
 }
 
 impl Draft<'_> {
@@ -97,7 +97,7 @@ pub(super) fn drafts<'s>(sections: &'s [Section], rules: &Rules) -> Vec<Draft<'s
 }
 
 /// The entries of each section.
-fn name_entries<'s>(sections: &'s [Section], rules: &Rules) -> Vec<Vec<NamedEntry<'s>>> {
+pub(super) fn name_entries<'s>(sections: &'s [Section], rules: &Rules) -> Vec<Vec<NamedEntry<'s>>> {
     let scripts = Scripts::of(sections.iter().flat_map(|it| &it.entries).map(|entry| entry.line.as_str()));
     let mut names = Names::default();
     let mut all = Vec::new();
@@ -137,7 +137,7 @@ fn without_message(answer: &str) -> String {
 }
 
 /// A pattern for each outcome among some answers.
-fn answer_templates(protocol: Protocol, samples: &[&Sample<'_>]) -> Vec<Template> {
+pub(super) fn answer_templates(protocol: Protocol, samples: &[&Sample<'_>]) -> Vec<Template> {
     let mut groups: Vec<(String, Vec<&Sample<'_>>)> = Vec::new();
     for &sample in samples {
         let outcome = outcome(protocol, sample);
@@ -156,7 +156,7 @@ fn answer_templates(protocol: Protocol, samples: &[&Sample<'_>]) -> Vec<Template
 }
 
 /// What two answers share if they differ only in their values.
-fn outcome(protocol: Protocol, answer: &Sample<'_>) -> String {
+pub(super) fn outcome(protocol: Protocol, answer: &Sample<'_>) -> String {
     let is_fixed = |word: &&Word| !matches!(word.name, Some((_, Confidence::Certain)));
     let fixed: String = answer.words.iter().filter(is_fixed).map(|word| word.text.as_str()).collect();
     match protocol {

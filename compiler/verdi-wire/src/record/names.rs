@@ -185,7 +185,7 @@ fn is_safe_name(label: &str) -> bool {
         || ["id", "key", "uuid", "code", "nonce", "session", "created", "expires"].contains(&label)
 }
 
-fn snake_case(label: &str) -> String {
+pub(super) fn snake_case(label: &str) -> String {
     let mut name = String::new();
     for (at, sign) in label.char_indices() {
         if sign.is_ascii_uppercase() && label[..at].ends_with(char::is_lowercase) {

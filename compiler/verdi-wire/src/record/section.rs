@@ -1,6 +1,7 @@
 //! Collects what passes, and pairs the requests of one round with those of the rounds before.
 
 use super::tokens::{Class, tokens};
+use crate::lines::fill::Filled;
 use crate::lines::shape::{shape, verb};
 use crate::model::Call;
 use crate::network::{Passed, Sighting};
@@ -18,6 +19,8 @@ pub(super) struct Section {
     pub(super) title: String,
     /// The request of the driver, or nothing.
     pub(super) stimulus: String,
+    /// That request as it was sent, without its headers.
+    pub(super) sent: String,
     /// The calls of the model on a run without faults.
     pub(super) expected: Vec<Call>,
     /// In the order in which they were seen.
@@ -26,6 +29,10 @@ pub(super) struct Section {
     pub(super) places: Vec<Place>,
     /// The position of the first entry of this round. `None` if the section has no rounds.
     round_start: Option<usize>,
+    /// How many rounds have begun.
+    rounds: usize,
+    /// So many of the first rounds were the first of their processes.
+    pub(super) cold_rounds: usize,
 }
 
 /// What the lines from one statement of a program have in common. Nodes are the first of their kinds.
@@ -49,6 +56,8 @@ pub(super) struct Place {
 /// A request with its answer, or a response to the driver.
 pub(super) struct Entry {
     pub(super) place: Place,
+    /// The number of its round, from 1.
+    pub(super) round: usize,
     pub(super) sender: NodeId,
     pub(super) line: String,
     /// The places of the headers in the line, each with its name.
@@ -58,13 +67,31 @@ pub(super) struct Entry {
 
 impl Section {
     /// A section that lists each kind of request once.
-    pub(super) fn new(title: String, stimulus: String, expected: Vec<Call>) -> Self {
-        Self { title, stimulus, expected, entries: Vec::new(), places: Vec::new(), round_start: None }
+    pub(super) fn new(title: String, request: Option<&Filled>, expected: Vec<Call>) -> Self {
+        let sent = request.map(|it| it.message(2)).map(|it| format!("{} {}", it.head, it.body));
+        Self {
+            title,
+            stimulus: request.map(Filled::plain).unwrap_or_default(),
+            sent: sent.unwrap_or_default(),
+            expected,
+            entries: Vec::new(),
+            places: Vec::new(),
+            round_start: None,
+            rounds: 0,
+            cold_rounds: 0,
+        }
+    }
+
+    /// The section of a request.
+    pub(super) fn after(request: &Filled, expected: Vec<Call>) -> Self {
+        let head = Vec::from_iter(request.plain().split(' ').take(2)).join(" ");
+        Self::new(format!("after {head}"), Some(request), expected)
     }
 
     /// From now on, requests are listed in their order. They are matched with those of earlier rounds.
     pub(super) fn begin_round(&mut self) {
         self.round_start = Some(self.entries.len());
+        self.rounds += 1;
     }
 
     /// Returns whether the request is of a new kind.
@@ -117,7 +144,14 @@ impl Section {
             end = start + field.text.len();
             headers.push((name.to_owned(), start..end));
         }
-        self.entries.push(Entry { place, sender, line: line.text.clone(), headers, answer });
+        self.entries.push(Entry {
+            place,
+            round: self.rounds,
+            sender,
+            line: line.text.clone(),
+            headers,
+            answer,
+        });
     }
 }
 

@@ -85,6 +85,21 @@ impl Template {
         names
     }
 
+    /// Whether it matches a line.
+    pub(super) fn reads(&self, line: &str) -> bool {
+        self.matches(&[Line::new(line.to_owned())])
+    }
+
+    /// It rises with the lines that a pattern may match. The first pattern of a rule that matches counts.
+    pub(super) fn generality(&self) -> impl Ord + use<> {
+        std::cmp::Reverse(self.text().replace("...", "").len())
+    }
+
+    /// The pattern without quotes and escapes, and with `...` for its names.
+    pub(super) fn text(&self) -> String {
+        self.0.iter().map(|part| if let Part::Text(text) = part { text } else { "..." }).collect()
+    }
+
     fn matches(&self, lines: &[Line]) -> bool {
         let mut pieces = Vec::new();
         let mut plain = String::new();

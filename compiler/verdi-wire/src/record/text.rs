@@ -3,8 +3,10 @@
 use super::drafts::{Draft, drafts};
 use super::section::Section;
 use super::template::Template;
+use crate::lines::shape::verb;
 use crate::model::Call;
 use crate::rules::Rules;
+use std::collections::BTreeSet;
 
 /// The drafts of all sections, node by node.
 pub(super) fn render(sections: &[Section], rules: &Rules) -> String {
@@ -33,11 +35,33 @@ pub(super) fn render(sections: &[Section], rules: &Rules) -> String {
         }
 
         if !rules.nodes[id].is_process() && drafts.iter().all(|draft| draft.node() != id) {
-            out +=
-                &format!("\n// No request reached {kind}. Does a process get `{{{kind}}}` as its address?\n");
+            out += &format!("\n// No request reached {kind}.");
+            out += &refusals(sections, rules)
+                .unwrap_or_else(|| format!(" Does a process get `{{{kind}}}` as its address?\n"));
         }
     }
     out
+}
+
+/// The requests as they were sent, if every response is an error.
+fn refusals(sections: &[Section], rules: &Rules) -> Option<String> {
+    let mut text = " Each request was refused:\n".to_owned();
+    let mut has_any = false;
+    for section in sections.iter().filter(|section| !section.sent.is_empty()) {
+        let responses = section.entries.iter().filter(|entry| entry.place.kind.service.is_none());
+        let statuses: BTreeSet<String> = responses.map(|entry| verb(&entry.line)).collect();
+        if statuses.is_empty() || statuses.iter().any(|status| !status.starts_with(['4', '5'])) {
+            return None;
+        }
+
+        let sent = rules.secrets.scrub(section.sent.trim_end()).replace(char::is_control, " ");
+        text += &format!("//   {sent} → {}\n", Vec::from_iter(statuses).join(", "));
+        if sent.contains('$') {
+            text += "//   A path or a body reads the environment only with braces: `${NAME}`.\n";
+        }
+        has_any = true;
+    }
+    has_any.then_some(text)
 }
 
 /// The lines for one node in one section.

@@ -50,7 +50,12 @@ impl Run<'_, '_, '_> {
         };
         passed.extend(begun.iter().map(note));
         passed.drain(..passed.len().saturating_sub(PASSED_SHOWN));
+
+        let extra = explanation.extra.iter().map(|at| sightings[*at].from);
+        let mut senders = extra.chain(self.missing(explanation).filter_map(Effect::sender));
         Sides {
+            process: senders.next().filter(|node| self.rules.nodes[*node].is_process()),
+            rest: None,
             model: if model.is_empty() { "nothing more".to_owned() } else { model.join("; ") },
             program: program.join("; "),
             passed,

@@ -15,7 +15,7 @@ use history::HistoryFlags;
 use std::path::PathBuf;
 use std::sync::Arc;
 use verdi_diagnostics::render::sarif;
-use verdi_diagnostics::{Diagnostic, codes};
+use verdi_diagnostics::{Diagnostic, Severity, codes};
 use verdi_driver::commands::{check_all, ladder_all, problems, replay_trace};
 use verdi_driver::fs::Disk;
 use verdi_driver::options::{CheckOptions, headings};
@@ -117,6 +117,9 @@ struct ReportArgs {
     /// Print one JSON object instead of text
     #[arg(long)]
     json: bool,
+    /// Fail with exit code 1 if there is a warning
+    #[arg(long, hide_short_help = true)]
+    deny_warnings: bool,
     /// Show no progress or advice while a search runs
     #[arg(long, hide_short_help = true)]
     no_progress: bool,
@@ -250,8 +253,13 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
         return finish(args, console, &session, all, report);
     }
     if report.checks.is_empty() && report.tests.is_empty() && report.ladders.is_empty() {
-        let note = "there are no checks to run, so nothing was explored; the files are well formed";
-        console.err(&format!("note[{}]: {note}\n", codes::V0703));
+        let (code, files) = (codes::V0703, if args.files.len() == 1 { "it has" } else { "they have" });
+        let names: Vec<String> = args.files.iter().map(|path| format!("`{}`", path.display())).collect();
+        anyhow::bail!(
+            "nothing was checked in {}, because {files} no `check`: add one, such as `check \"it is safe\" Name {{ under \
+             async }}`. `--only-types` only looks for errors, and `verdic explain {code}` says more",
+            names.join(", ")
+        );
     }
     for ladder in report.ladders.iter().filter(|_| !args.reports.json) {
         console.out(&format!("{}\n", ladder_text(ladder, &console.style)));
@@ -291,9 +299,16 @@ fn finish(
         sarif: sarif_file,
         print: _,
         no_progress: _,
+        deny_warnings,
     } = &args.reports;
     let has_errors = diagnostics.iter().any(Diagnostic::is_error);
-    let exit = if has_errors { Exit::BadInput } else { report.exit() };
+    let is_denied =
+        *deny_warnings && !has_errors && diagnostics.iter().any(|it| it.severity == Severity::Warning);
+    let exit = match report.exit() {
+        _ if has_errors => Exit::BadInput,
+        _ if is_denied => Exit::Failed,
+        exit => exit,
+    };
     if has_errors && !json {
         console.diagnostics(&session.files, &diagnostics);
     }
@@ -306,6 +321,10 @@ fn finish(
         }
         console.out(&format!("{}\n", summary_line(&report, &console.style)));
     }
+    if is_denied {
+        console.err("error: `--deny-warnings` makes the warnings above fail this run\n");
+    }
+
     // Each file is written even if another cannot be.
     let mut written = files::write_trace(args.trace_files(), console, session, &report, &|_, _| None);
     if let (Some(found), Some(Some(path))) = (&report.coverage, coverage) {

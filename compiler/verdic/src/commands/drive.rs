@@ -2,6 +2,7 @@
 
 use super::check::files::{Format, TraceFiles, check_names, write_trace};
 use crate::console::Console;
+use crate::files::programs;
 use crate::options::{EXIT_CODES, OUTPUT};
 use crate::reporter::{ConsoleReporter, catch_termination, is_interrupted};
 use std::path::PathBuf;
@@ -16,7 +17,7 @@ use verdi_wire::{DriveOptions, Driven, Recorded, drive, load, record, subjects};
 #[derive(Debug, clap::Args)]
 #[command(after_long_help = EXIT_CODES)]
 pub(crate) struct DriveArgs {
-    /// Files that declare the checks and the `program`
+    /// Files or folders that declare the checks and the `program`
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     #[command(flatten)]
@@ -65,15 +66,9 @@ fn drive_all(args: &DriveArgs, console: &Console) -> anyhow::Result<Exit> {
     }
 
     let reports = &args.reports;
-    check_names(
-        reports.trace_files(),
-        &Vec::from_iter(&reports.junit),
-        reports.json,
-        &args.files,
-        None,
-        console,
-    )?;
-    let session = Arc::new(load(&Disk, &args.files, &args.options)?);
+    let files = programs(&args.files)?;
+    check_names(reports.trace_files(), &Vec::from_iter(&reports.junit), reports.json, &files, None, console)?;
+    let session = Arc::new(load(&Disk, &files, &args.options)?);
     if session.has_errors() {
         if !reports.json {
             console.diagnostics(&session.files, &session.diagnostics);
@@ -85,8 +80,8 @@ fn drive_all(args: &DriveArgs, console: &Console) -> anyhow::Result<Exit> {
     let mut reporter = ConsoleReporter::new(console, false).quiet(args.no_progress);
     if args.options.record {
         return match record(subjects[0], &args.options, &mut reporter) {
-            Ok(Recorded { drafts, restore_error }) => {
-                console.out(&drafts);
+            Ok(Recorded { text, restore_error }) => {
+                console.out(&text);
                 restore_error.map_or(Ok(Exit::AsExpected), Err)
             }
             Err(error) => console.reject(&session.files, error),

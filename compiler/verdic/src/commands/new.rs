@@ -18,7 +18,7 @@ use verdi_driver::report::Exit;
 #[derive(Debug, clap::Args)]
 pub(crate) struct NewArgs {
     /// File to write, such as `orders.verdi`
-    #[arg(value_name = "FILE", required_unless_present = "example")]
+    #[arg(value_name = "FILE", required_unless_present_any = ["example", "skill"])]
     file: Option<PathBuf>,
     /// Model to start from
     #[arg(long, value_name = "NAME", default_value = TEMPLATES[0].name, value_parser = template_names())]
@@ -30,7 +30,22 @@ pub(crate) struct NewArgs {
     #[arg(long, value_name = "NAME", value_parser = example_names())]
     #[arg(hide_possible_values = true, conflicts_with = "template")]
     example: Option<Option<String>>,
+    /// Write a skill for coding assistants instead
+    ///
+    /// The folder `verdi` is in the Agent Skills format, and teaches the way from code to a confirmed race. It is
+    /// written into the folder FILE, such as `.agents/skills`, or else into the current one.
+    #[arg(long, conflicts_with_all = ["template", "example"])]
+    skill: bool,
 }
+
+/// The name of the skill, which its folder must have too.
+const SKILL: &str = "verdi";
+
+const SKILL_FILES: [(&str, &str); 3] = [
+    ("SKILL.md", include_str!("../../skill/SKILL.md")),
+    ("assets/coupon.py", include_str!("../../skill/assets/coupon.py")),
+    ("assets/coupon.verdi", include_str!("../../skill/assets/coupon.verdi")),
+];
 
 fn template_names() -> PossibleValuesParser {
     PossibleValuesParser::new(TEMPLATES.iter().map(|it| PossibleValue::new(it.name).help(it.about)))
@@ -43,6 +58,11 @@ fn example_names() -> PossibleValuesParser {
 pub(crate) fn run(args: &NewArgs, console: &Console) -> anyhow::Result<Exit> {
     let file = args.file.as_deref();
     match &args.example {
+        None if args.skill => {
+            let folder = file.unwrap_or(Path::new("")).join(SKILL);
+            let files = SKILL_FILES.map(|(name, text)| (folder.join(name), text));
+            write_all(&files, "remove it, or name another folder", console)?;
+        }
         Some(None) => {
             for example in EXAMPLES {
                 console.out(&format!("{}\n", example.name()));
@@ -77,17 +97,18 @@ fn write_example(name: &str, destination: Option<&Path>, console: &Console) -> a
         Contents::Folder(files) => files.iter().map(|(name, text)| (destination.join(name), *text)).collect(),
     };
 
-    // Several chapters use the same example, so a reader may have it already.
+    write_all(&files, &format!("choose another name, as in `verdic new my_{name} --example {name}`"), console)
+}
+
+/// Writes the files that the user does not have already. If one has other contents, none is written.
+fn write_all(files: &[(PathBuf, &str)], advice: &str, console: &Console) -> anyhow::Result<()> {
     let is_written =
         |path: &Path, text: &str| path.is_file() && fs::read_to_string(path).is_ok_and(|old| old == text);
     if let Some((path, _)) = files.iter().find(|(path, text)| path.exists() && !is_written(path, text)) {
-        bail!(
-            "`{}` already exists: choose another name, as in `verdic new my_{name} --example {name}`",
-            path.display()
-        );
+        bail!("`{}` already exists: {advice}", path.display());
     }
 
-    for (path, text) in &files {
+    for (path, text) in files {
         if is_written(path, text) {
             console.out(&format!("{} is up to date\n", path.display()));
         } else {

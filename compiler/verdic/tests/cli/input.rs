@@ -6,6 +6,7 @@ mod ghost_control;
 mod halting;
 mod malformed_input;
 mod many_waits;
+mod newcomers;
 mod requirements;
 mod service_copies;
 mod users_text;

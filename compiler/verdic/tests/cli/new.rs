@@ -16,6 +16,33 @@ fn the_first_model_shows_a_counterexample() {
 }
 
 #[test]
+fn the_skill_is_in_its_format_and_points_to_what_exists() {
+    let folder = Folder::new();
+    assert_eq!(verdic(&["new", "--skill", &folder.path("skills")]).code, 0);
+    let skill = folder.read("skills/verdi/SKILL.md");
+    let description = skill.lines().find_map(|line| line.strip_prefix("description: ")).unwrap();
+    assert!(
+        skill.starts_with("---\nname: verdi\n") && description.len() <= 1024 && !description.contains(": ")
+    );
+
+    for code in skill.split('`').skip(1).step_by(2) {
+        if code.starts_with("verdic guide") {
+            assert_eq!(verdic(&Vec::from_iter(code.split(' ').skip(1))).code, 0, "{code}");
+        }
+        assert!(
+            !code.starts_with("assets/") || Path::new(&folder.path(&format!("skills/verdi/{code}"))).exists()
+        );
+    }
+    let model = folder.path("skills/verdi/assets/coupon.verdi");
+    assert_eq!(verdic(&["check", &model, "--deny-warnings"]).code, 0);
+    assert_eq!(verdic(&["fmt", "--check", &model]).code, 0);
+
+    folder.file("skills/verdi/SKILL.md", "edited");
+    assert_eq!(verdic(&["new", "--skill", &folder.path("skills")]).code, 2);
+    assert_eq!(folder.read("skills/verdi/SKILL.md"), "edited");
+}
+
+#[test]
 fn every_template_has_a_bug_that_its_check_finds() {
     let folder = Folder::new();
     let refused = verdic(&["new", &folder.path("a"), "--template", "none"]).err;

@@ -18,6 +18,7 @@ use std::collections::BTreeSet;
 use verdi_core::{Program, Ty};
 use verdi_explore::{Coverage, Limits, Options};
 use verdi_hir::hir;
+use verdi_hir::visit::{TreeNode, preorder};
 use verdi_machine::{Milestone, Milestones, StmtId};
 
 /// What is known of the milestones after a search.
@@ -110,6 +111,9 @@ pub(in crate::check) fn notes(
         }
     }
     found.extend(gaps::find(session, check, &record));
+    if has_check_with_timeouts(session, check) {
+        found.retain(|(_, cause)| !matches!(cause, Some(Cause::NoTimeouts { .. })));
+    }
     let general = tight_bounds(program, limits);
     let mut by_cause: IndexMap<Option<Cause>, IndexSet<Gap>> = IndexMap::new();
     for (gap, cause) in found {
@@ -122,6 +126,26 @@ pub(in crate::check) fn notes(
     let mut notes = skipped_rows::notes(&record);
     notes.extend(by_cause.into_iter().map(note));
     notes
+}
+
+/// Whether timers fire in another check of the same system.
+fn has_check_with_timeouts(session: &Session, check: &hir::Check) -> bool {
+    let program = &session.program;
+    let system = program.system_of(&check.subject);
+    let has_timeouts = |other: &hir::Check| {
+        let mut has_rule = false;
+        for rule in other.network.iter().flat_map(|id| &program.networks[*id].rules) {
+            preorder(&rule.body.body, |node| {
+                has_rule |= matches!(
+                    node,
+                    TreeNode::Stmt(hir::Stmt { kind: hir::StmtKind::Fire(hir::Fire::Timeout { .. }), .. })
+                );
+            });
+        }
+        has_rule || other.clocks.is_some()
+    };
+    let mut others = session.checks().filter(|other| !std::ptr::eq(*other, check));
+    system.is_some() && others.any(|other| program.system_of(&other.subject) == system && has_timeouts(other))
 }
 
 /// The note for a check that claims `linearizable` and has no clause `clients`. It needs no search.

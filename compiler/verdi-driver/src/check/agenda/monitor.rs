@@ -90,6 +90,7 @@ impl<'r> Monitor<'r> {
             if let Some((setup, files)) = advice.filter(|_| !is_aside && !stats.counts_zones) {
                 notes.extend(setup.adviser.borrow_mut().while_running(setup.subject(files), &stats));
             }
+            notes.retain(|note| !note.is_about_method());
             notes.iter().for_each(|note| reporter.advise(&note.to_string()));
         }
     }

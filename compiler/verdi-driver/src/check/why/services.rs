@@ -3,8 +3,8 @@
 use super::Case;
 use super::rerun::Change;
 use crate::trace::{Event, Reason, ReasonKind, Step};
-use verdi_core::Value;
-use verdi_hir::known::services::{INFORMER_READS, INFORMERS, RECEIVES};
+use verdi_core::{Span, Value};
+use verdi_hir::known::services::{COMMITS, INFORMER_READS, INFORMERS, RECEIVES};
 use verdi_machine::{Choice, Fired, Model, World};
 
 impl Case<'_> {
@@ -29,6 +29,29 @@ impl Case<'_> {
              ends at the server, use `{try_receive}`"
         );
         Some(Reason::new(ReasonKind::Remark, text, vec![number], Vec::new()))
+    }
+
+    /// A `Commit` that has failed, after which the handler goes on as if it had not.
+    pub(super) fn ignored_commit(&self) -> Option<Reason> {
+        self.trace.steps.iter().rev().find_map(|step| {
+            let call = step.call.as_ref().filter(|it| it.answer == "false")?;
+            let line = self.user_line(step.span?).filter(|_| call.request.starts_with(&format!("{}(", COMMITS[0])))?;
+            let files = &self.session.files;
+            let whole = files.line(line.span.file, line.number);
+            let before = files.slice(Span { end: line.span.start.max(whole.start), ..whole }).trim_end();
+
+            // The wait is a statement of its own, and something follows it.
+            let goes_on = !step.changes.is_empty() || !step.acts.is_empty();
+            let is_ignored = before.is_empty() || before.ends_with([';', '{']);
+            let text = format!(
+                "`Commit` failed in step {}, and line {} ignores its answer. If your driver raises an error there, \
+                 write `if !{} {{ return }}`",
+                step.number,
+                line.number,
+                files.slice(line.span)
+            );
+            (goes_on && is_ignored).then(|| Reason::new(ReasonKind::Remark, text, vec![step.number], Vec::new()))
+        })
     }
 
     /// The last read in which an informer goes back to an older version, if the run needs that.

@@ -24,7 +24,20 @@ impl Case<'_> {
             writes.extend(self.deciding_write(source).and_then(|step| self.write_reason(source, step)));
         }
         writes.cold_sort_by_key(|reason| reason.steps[0]);
-        writes.split_off(writes.len().saturating_sub(WRITES_MAX))
+        let mut writes = writes.split_off(writes.len().saturating_sub(WRITES_MAX));
+
+        // After a lost update, no write of the data decides: one is missing.
+        for &source in &self.reads {
+            if let Source::Field(node, ..) = source
+                && self.trace.is_service[node as usize]
+                && self.deciding_write(source).is_none()
+            {
+                let mut steps = self.trace.steps[1..].iter().rev();
+                writes.extend(steps.find_map(|step| self.write_reason(source, step)));
+            }
+        }
+        writes.cold_sort_by_key(|reason| reason.steps[0]);
+        writes
     }
 
     fn deciding_write(&self, source: Source) -> Option<&Step> {

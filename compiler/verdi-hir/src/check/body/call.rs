@@ -93,6 +93,14 @@ impl BodyChecker<'_, '_> {
             if let Some(expr) = self.subject_member(span, qualifier, name, Some(args)) {
                 return expr;
             }
+            // Advice on the arguments would assume that there is such a function.
+            if super::foreign_words::value_note(&qualifier.text).is_some() && !self.names_value(qualifier) {
+                let reported = self.checker.diagnostics.len();
+                self.name(qualifier, None);
+                if self.checker.diagnostics.len() > reported {
+                    return error(span);
+                }
+            }
             if self.lacks_await(span, receiver, name) {
                 return self.failed(span, args);
             }

@@ -33,7 +33,7 @@ impl BodyChecker<'_, '_> {
     /// The same, which must be a `bool`. `what` describes its role in messages.
     pub(crate) fn check_cond(&mut self, e: &ast::Expr, what: std::fmt::Arguments<'_>) -> Expr {
         let expr = self.cond(e);
-        self.expect(&expr, &Ty::Bool, what);
+        self.expect_condition(&expr, None, what);
         expr
     }
 

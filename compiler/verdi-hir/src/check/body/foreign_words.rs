@@ -120,10 +120,11 @@ const NOTES: &[(&[&str], &str)] = &[
         &["flatMap", "flat_map", "flatten"],
         "a comprehension can draw from several collections: `[y for x in xs, y in x]`",
     ),
-    (
-        &["to_string", "toString", "str", "String", "format", "repr", "int", "parse"],
-        "strings and numbers cannot be converted into each other: keep the original value",
-    ),
+    (&["to_string", "toString", "str", "String", "format", "repr", "int", "parse"], NO_CONVERSION),
+    (&["enumerate", "zip"], "loop over the positions: `for i in 0..xs.len() { … xs[i] … }`"),
+    (&["gather", "allSettled", "race"], PARALLEL),
+    (&["Mutex", "RWMutex", "RLock", "Semaphore"], MUTEX),
+    (&["uuid", "uuid4", "randomUUID"], IDS),
     (
         &["unwrap", "expect"],
         "take the value out of an `Option` with `if let Some(x) = … { … }`, or with `.or(default)`",
@@ -146,6 +147,21 @@ const NOTES: &[(&[&str], &str)] = &[
     (&["waiting"], "only a property can read `waiting(n)`: a node counts its own handlers in a field"),
 ];
 
+/// The note for a number or another value that is to become part of a string.
+pub(crate) const NO_CONVERSION: &str = "strings and numbers cannot be converted into each other: keep the original value. A key can be a tuple, such as \
+     `(\"lock\", id)`";
+
+const PARALLEL: &str = "to do things side by side, `spawn` a `proc` for each, and `await until` they are done. To ask \
+                        several nodes of a kind at once, write `await all of Replica.Read`";
+
+const MUTEX: &str = "code between two waits is atomic. A lock that spans waits is a field `locked: bool`: take it with \
+                     `await until !locked; locked := true`, and release it with `locked := false`";
+
+const CLOCK: &str = "a node reads its clock as `now`, and waits with `sleep 1s`. Time passes in a check with the clause \
+                     `clocks`";
+
+const IDS: &str = "make an id from a counter in a field, and from `self.index`";
+
 const SPAWN: &str = "a thread is started with `spawn name(…)`, for a `proc`";
 
 const LOOP: &str = "a loop has its `{` on the same line: `while c { … }`, `loop { … }`";
@@ -167,8 +183,18 @@ const NO_VALUES: &[(&[&str], &str)] = &[
     (&["spawn"], SPAWN),
     (&["receive"], RECEIVE),
     (&["pass", "skip"], "an empty block is written `{ }`"),
+    (&["Date", "datetime", "time", "Instant", "performance"], CLOCK),
+    (&["Promise", "asyncio", "WaitGroup", "errgroup", "threading"], PARALLEL),
+    (&["Mutex", "RWMutex", "sync"], MUTEX),
+    (&["uuid", "crypto"], IDS),
     (
-        &["console", "System"],
+        &["random", "rand"],
+        "a random value is a statement of its own, `choose x in [1, 2]`; a check tries every element",
+    ),
+    (&["Math", "math"], "write `max(a, b)` and `min(a, b)`, and `a / b` to divide integers"),
+    (&["JSON", "json"], "values are sent and stored as they are, so remove the conversion"),
+    (
+        &["console", "System", "fmt", "logger", "logging"],
         "Verdi has no `print`: runs show every change of state; use `output` to report a value",
     ),
 ];
@@ -210,6 +236,16 @@ const NO_TYPES: &[(&[&str], &str)] = &[
     (
         &["float", "double", "f32", "f64", "real", "Real", "decimal"],
         "Verdi has no floating-point numbers: use a smaller unit",
+    ),
+    (&["Mutex", "RWMutex", "Lock", "RLock", "Semaphore"], MUTEX),
+    (
+        &["Promise", "Future", "Awaitable"],
+        "write the type of the result itself: every handler and `proc` can wait",
+    ),
+    (&["Date", "datetime", "Instant"], "an instant has the type `Time`, and `now` reads the clock"),
+    (
+        &["error", "Error", "Result", "Exception"],
+        "declare the outcomes yourself: `type Outcome = Done | Failed`",
     ),
     (&["void", "unit", "never"], "if there is no result, omit the type"),
     (
@@ -286,7 +322,7 @@ pub(crate) fn fill(template: &str, operands: &Operands<'_>) -> String {
         let whole = template == "$0"
             || template.contains(&format!("in ${at}"))
             || template.contains(&format!("(${at}"));
-        let text = if whole || !has_operator(text) { text.clone() } else { format!("({text})") };
+        let text = if whole { text.clone() } else { operand(text) };
         out = out.replace(&format!("${at}"), &text);
     }
     if let Some((params, body)) = &operands.function {
@@ -295,7 +331,12 @@ pub(crate) fn fill(template: &str, operands: &Operands<'_>) -> String {
     out
 }
 
-/// Whether a text has spaces outside brackets, so that it needs parentheses to be an operand.
+/// A text, in parentheses if it needs them before a `.` or beside an operator.
+pub(super) fn operand(text: &str) -> String {
+    if has_operator(text) { format!("({text})") } else { text.to_owned() }
+}
+
+/// Whether a text has spaces outside brackets.
 fn has_operator(text: &str) -> bool {
     let mut depth = 0_i32;
     text.chars().any(|c| {

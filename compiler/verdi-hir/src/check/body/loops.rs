@@ -1,12 +1,13 @@
 //! `for`, `loop` and `while`, and the `break` and `continue` in them.
 
+use super::bindings::Origin;
 use super::build::{make, unit};
 use super::expr::ValueUse;
 use super::place::error_stmt;
 use super::{BodyChecker, Context, Scope};
 use crate::build::block;
 use crate::check::waits::paths::NextRound;
-use crate::hir::{Expr, ExprKind, Label, Stmt, StmtKind};
+use crate::hir::{Expr, ExprKind, Label, Stmt, StmtKind, Ty};
 use crate::waits::waits;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
@@ -46,6 +47,9 @@ impl BodyChecker<'_, '_> {
         self.ghost_control = control.or(ghost);
         self.scopes.push(Scope::default());
         let pattern = self.bind_inferred(pattern, &element, ghost, true);
+        if matches!(self.infer.shallow(&domain.ty), Ty::List(_)) && super::place::root_name(e).is_some() {
+            self.set_origin(&pattern, Origin::Element(e.span));
+        }
         let (labels, body) = self.in_loop(|b, _| b.block(body, ValueUse::Discarded));
         self.scopes.pop();
         self.ghost_control = control;

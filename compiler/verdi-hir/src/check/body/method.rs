@@ -136,7 +136,10 @@ impl BodyChecker<'_, '_> {
         self.method_signature(span, name, &receiver.ty, args);
         let op = match self.method_named(&receiver.ty, name, args.len()) {
             Ok(op) => op,
-            Err(Some(report)) => return self.foreign_call(*report, span, name, Some(&receiver), args, false),
+            Err(Some(report)) => {
+                let report = self.with_unwrapping(*report, &receiver.ty, receiver.span);
+                return self.foreign_call(report, span, name, Some(&receiver), args, false);
+            }
             Err(None) if args.iter().any(|arg| super::foreign_functions::is_literal(&arg.value)) => {
                 let report =
                     Diagnostic::error(codes::V0208, name.span, format!("there is no method `{}`", name.text));

@@ -94,7 +94,10 @@ impl BodyChecker<'_, '_> {
     }
 
     pub(crate) fn read_local(&mut self, span: Span, id: LocalId) -> Expr {
-        self.info[id].used = true;
+        let info = &mut self.info[id];
+        info.used = true;
+        info.is_read_by_proof |= self.ghost.is_current;
+        info.reads.extend(self.locals[id].mutable.then_some(span));
         self.checker.refer(span, self.locals[id].span);
         self.taint = self.taint.or(self.info[id].ghost);
         make(span, self.locals[id].ty.clone(), ExprKind::Local(id))
@@ -301,14 +304,21 @@ impl BodyChecker<'_, '_> {
         if self.env.context == Context::World
             && let Some((kind, _)) = self.foreign_field(key)
         {
-            self.report(
-                Diagnostic::error(
-                    codes::V0201,
+            let mut kinds = self.checker.members(self.env.owner).into_iter().flat_map(|it| it.kinds.iter());
+            let is_single =
+                kinds.any(|(id, it)| it.name == kind && self.checker.is_single(self.env.owner, id));
+            let report = |message: String| Diagnostic::error(codes::V0201, name.span, message);
+            self.report(if is_single {
+                let fixed = format!("{kind}.{key}");
+                report(format!("`{key}` is a field of `{kind}`: name the node")).fix(
+                    format!("write `{fixed}`"),
                     name.span,
-                    format!("`{key}` is a field of every `{kind}`: name the node"),
+                    fixed,
                 )
-                .note(format!("such as `forall n in {kind}: … n.{key} …`")),
-            );
+            } else {
+                report(format!("`{key}` is a field of every `{kind}`: name the node"))
+                    .note(format!("such as `forall n in {kind}: … n.{key} …`"))
+            });
             return error(name.span);
         }
         if self.env.context == Context::Requirement && self.foreign_field(key).is_some() {

@@ -35,7 +35,10 @@ impl BodyChecker<'_, '_> {
         let a = self.expr(a, Some(&hint));
         let hint =
             if op == UnaryOp::Neg && self.infer.shallow(&a.ty) == Ty::Duration { Ty::Duration } else { hint };
-        self.expect(&a, &hint, format_args!("the operand of `{symbol}`"));
+        match op {
+            UnaryOp::Not => self.expect_condition(&a, Some(span), format_args!("the operand of `!`")),
+            UnaryOp::Neg => _ = self.expect(&a, &hint, format_args!("the operand of `-`")),
+        }
         match rows(symbol, 1).next() {
             Some(row) => make(span, hint, ExprKind::Op(row, vec![a])),
             None => error(span),
@@ -103,6 +106,13 @@ impl BodyChecker<'_, '_> {
                 || matches!(before.1, Ty::Message | Ty::Input | Ty::Output)
             {
                 report = report.note("to test the constructor, write `is`: `p.body is Lock`");
+            }
+            let is_deeper = |one: &Ty, other: &Ty| match (one, other) {
+                (Ty::Data(outer, _), Ty::Data(inner, _)) => outer != inner,
+                (one, _) => matches!(one, Ty::Data(..)),
+            };
+            if is_deeper(&before.0, &before.1) {
+                report = self.with_unwrapping(report, &a.ty, a.span);
             }
             self.report(report);
         } else {
@@ -192,6 +202,14 @@ impl BodyChecker<'_, '_> {
         if let Some((help, text)) = help {
             report = report.fix(help, at, text);
         }
+        if left == Ty::Str
+            && matches!(op, BinaryOp::Add | BinaryOp::Rem)
+            && self.infer.shallow(&b.ty) != Ty::Str
+        {
+            report.fix = None;
+            report = report.note(super::foreign_words::NO_CONVERSION);
+        }
+        let report = self.with_unwrapping(report, &a.ty, a.span);
         self.report(report);
     }
 

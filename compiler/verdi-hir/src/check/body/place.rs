@@ -27,15 +27,16 @@ pub(crate) struct Target {
 impl BodyChecker<'_, '_> {
     /// The place that an expression denotes; reports if it denotes none.
     pub(crate) fn place(&mut self, e: &ast::Expr) -> Option<Target> {
-        let (target, tainted) = self.tracking_ghost(|b| b.place_of(e));
+        let (target, tainted) = self.tracking_ghost(|b| b.place_of(e, e.span));
         let mut target = target?;
         target.tainted = tainted;
         Some(target)
     }
 
-    fn place_of(&mut self, e: &ast::Expr) -> Option<Target> {
+    /// `whole` is the place that `e` begins.
+    fn place_of(&mut self, e: &ast::Expr, whole: Span) -> Option<Target> {
         match &e.kind {
-            ast::ExprKind::Name(name) => self.place_root(name),
+            ast::ExprKind::Name(name) => self.place_root(name, whole),
             ast::ExprKind::Field(base, name) => {
                 if let ast::ExprKind::Name(root) = &base.kind
                     && self.is_node_name(root)
@@ -43,7 +44,7 @@ impl BodyChecker<'_, '_> {
                     // This reports the state of another node, and `self.x`, which is then treated as `x`.
                     let expr = self.field(e.span, base, name, None);
                     if self.is_self(root) && expr.ty != Ty::Error && matches!(expr.kind, ExprKind::Error) {
-                        return self.place_root(name);
+                        return self.place_root(name, whole);
                     }
                     if expr.ty != Ty::Error {
                         self.not_a_place(
@@ -53,11 +54,11 @@ impl BodyChecker<'_, '_> {
                     }
                     return None;
                 }
-                let base = self.place_of(base)?;
+                let base = self.place_of(base, whole)?;
                 self.field_place(e.span, base, name)
             }
             ast::ExprKind::Index(base, index) => {
-                let base = self.place_of(base)?;
+                let base = self.place_of(base, whole)?;
                 self.index_place(e.span, base, index)
             }
             ast::ExprKind::Error => None,
@@ -86,7 +87,7 @@ impl BodyChecker<'_, '_> {
         self.report(Diagnostic::error(codes::V0403, span, "this cannot be changed").note(note));
     }
 
-    fn place_root(&mut self, name: &ast::Name) -> Option<Target> {
+    fn place_root(&mut self, name: &ast::Name, whole: Span) -> Option<Target> {
         self.offer_values(name, None);
         if self.refuse_change_in_literal(name) {
             return None;
@@ -99,7 +100,7 @@ impl BodyChecker<'_, '_> {
         if let Some(id) = self.find_local(&name.text) {
             self.checker.refer(name.span, self.locals[id].span);
             if !self.locals[id].mutable {
-                self.immutable(name, id);
+                self.immutable(name, id, whole);
                 return None;
             }
             if self.ghost.is_current && !self.info[id].of_proof {
@@ -149,19 +150,18 @@ impl BodyChecker<'_, '_> {
         None
     }
 
-    /// Reports a change of a variable that is not a `var`.
-    fn immutable(&mut self, name: &ast::Name, id: crate::hir::LocalId) {
-        let (span, parameter) = (self.locals[id].span, self.info[id].parameter);
-        self.info[id].used = true;
-        let report = Diagnostic::error(codes::V0403, name.span, format!("`{}` cannot be changed", name.text))
-            .also(span, if parameter { "it is a parameter" } else { "it is bound here, not as a `var`" });
-        self.report(report.note(format!("declare a variable with `var {} = …` to change it", name.text)));
-    }
-
     fn no_such_place(&mut self, name: &ast::Name) {
         let before = self.checker.diagnostics.len();
         let expr = self.name(name, None);
-        if self.checker.diagnostics.len() > before {
+        if let Some(report) = self.checker.diagnostics[before..].last_mut() {
+            if report.code == codes::V0201 && report.notes.is_empty() && !super::cond::is_capital(&name.text)
+            {
+                report.notes.push(format!(
+                    "`:=` changes what is declared already. For a new name, write `let {0} = …`, or `var {0} = …` if \
+                     it changes. What outlasts the handler is declared with `state`",
+                    name.text
+                ));
+            }
             return;
         }
         let note = match expr.kind {

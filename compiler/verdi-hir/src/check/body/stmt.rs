@@ -1,5 +1,6 @@
 //! Statements.
 
+use super::bindings::Origin;
 use super::build::{make, unit};
 use super::cond::is_capital;
 use super::expr::ValueUse;
@@ -22,11 +23,11 @@ impl BodyChecker<'_, '_> {
     #[inline(never)]
     pub(crate) fn stmt(&mut self, s: &ast::Stmt) -> Stmt {
         let kind = match &s.kind {
-            ast::StmtKind::Let(pattern, ty, e) => self.let_stmt(pattern, ty.as_ref(), e),
+            ast::StmtKind::Let(pattern, ty, e) => self.let_stmt(s.span, pattern, ty.as_ref(), e),
             ast::StmtKind::LetElse(pattern, ty, e, otherwise) => {
                 self.let_else(s.span, pattern, ty.as_ref(), e, otherwise)
             }
-            ast::StmtKind::Var(name, ty, e) => self.var_stmt(name, ty.as_ref(), e),
+            ast::StmtKind::Var(name, ty, e) => self.var_stmt(s.span, name, ty.as_ref(), e),
             ast::StmtKind::Assign(place, e) => self.assign(s.span, place, e),
             ast::StmtKind::Compound(place, sign, e) => self.compound(s.span, place, *sign, e),
             ast::StmtKind::Expr(e) => self.expr_stmt(e),
@@ -88,17 +89,31 @@ impl BodyChecker<'_, '_> {
         (expr, ty, ghost.or(self.ghost_control))
     }
 
-    fn let_stmt(&mut self, pattern: &ast::Pattern, written: Option<&ast::Type>, e: &ast::Expr) -> StmtKind {
+    fn let_stmt(
+        &mut self,
+        span: Span,
+        pattern: &ast::Pattern,
+        written: Option<&ast::Type>,
+        e: &ast::Expr,
+    ) -> StmtKind {
         let (expr, ty, ghost) = self.bound_value(written, e);
         let pattern = self.bind_inferred(pattern, &ty, ghost, written.is_none());
+        self.set_origin(&pattern, Origin::of_statement(span, e));
         StmtKind::Let(pattern, expr)
     }
 
-    fn var_stmt(&mut self, name: &ast::Name, written: Option<&ast::Type>, e: &ast::Expr) -> StmtKind {
+    fn var_stmt(
+        &mut self,
+        span: Span,
+        name: &ast::Name,
+        written: Option<&ast::Type>,
+        e: &ast::Expr,
+    ) -> StmtKind {
         let (expr, ty, ghost) = self.bound_value(written, e);
         let id = self.declare(name, ty.clone(), true);
         self.info[id].ghost = ghost.of_variable();
         self.info[id].inferred = written.is_none();
+        self.info[id].origin = Origin::of_statement(span, e);
         StmtKind::Let(Pattern { span: name.span, ty, kind: PatternKind::Bind(id) }, expr)
     }
 
@@ -246,7 +261,19 @@ impl BodyChecker<'_, '_> {
 
     fn report_dropped(&mut self, e: &ast::Expr, expr: &Expr) {
         let report = Diagnostic::error(codes::V0412, e.span, "this value is not used");
+        let text = self.checker.text_of(e.span);
         let note = match &expr.kind {
+            ExprKind::Op(_, operands)
+                if let Some(first) = operands.first()
+                    && matches!(first.kind, ExprKind::Field(_) | ExprKind::Local(_))
+                    && first.ty != Ty::Bool
+                    && self.infer.resolve(&first.ty) == self.infer.resolve(&expr.ty) =>
+            {
+                let fixed = format!("{} := {text}", self.checker.text_of(first.span));
+                let report = report.note("it makes a new value, and changes nothing");
+                return self.report(report.fix(format!("write `{fixed}`"), e.span, fixed));
+            }
+            ExprKind::Op(verdi_core::Op::Lt, _) if text.contains("<-") => verdi_syntax::CHANNELS,
             ExprKind::Op(verdi_core::Op::Eq, _) => "to change something, write `:=`",
             ExprKind::Op(op, _) if matches!(op.info().surface, verdi_core::Surface::Mutator(_)) => {
                 "it returns a new value and changes nothing: only a value in a field or `var` is changed in place"

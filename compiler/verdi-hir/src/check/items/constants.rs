@@ -128,7 +128,7 @@ impl BodyChecker<'_, '_> {
         Some(make(name.span, ty, ExprKind::Call(id, Vec::new(), Vec::new())))
     }
 
-    fn constant_named(&self, name: &str) -> Option<FnId> {
+    pub(crate) fn constant_named(&self, name: &str) -> Option<FnId> {
         let own = self.checker.owner(self.env.owner).map(|owner| &owner.fns);
         let scopes = own.into_iter().chain(self.checker.visible(self.env.module).map(|module| &module.fns));
         scopes.filter_map(|fns| fns.get(name).copied()).find(|id| self.checker.program.fns[*id].is_constant)

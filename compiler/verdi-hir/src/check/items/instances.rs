@@ -7,6 +7,7 @@
 //! `verdi-driver/src/session/services.rs` handles the copies that users have made of services.
 
 use crate::check::Checker;
+use crate::check::body::foreign_services::service;
 use crate::check::body::infer::subst;
 use crate::check::resolve::collect::{DeclaredNode, no_code};
 use crate::check::resolve::owner::Owner;
@@ -143,10 +144,15 @@ impl<'a> Checker<'a> {
                 name.span,
                 format!("there is no node `{}` at the top of a file", name.text),
             );
-            let report = did_you_mean(report, name.span, &name.text, nodes().map(|(name, _)| name.as_str()));
-            self.report(
-                report.note(format!("import it from the library: `use std.services.{{{}}}`", name.text)),
-            );
+            let modelled = service(&name.text);
+            let report = match modelled {
+                Some(service) => {
+                    report.fix(format!("the library models it as `{service}`"), name.span, service)
+                }
+                None => did_you_mean(report, name.span, &name.text, nodes().map(|(name, _)| name.as_str())),
+            };
+            let import = format!("use std.services.{{{}}}", modelled.unwrap_or(&name.text));
+            self.report(report.note(format!("import it from the library: `{import}`")));
             return None;
         };
         self.refer(name.span, self.program.systems[node].span);

@@ -50,7 +50,7 @@ impl Checker<'_> {
             return;
         }
         found.extend(self.unforwarded());
-        found.extend(self.loops_without_order());
+        found.extend(self.doubts_about_databases());
         // Warnings within an unused function are left out.
         let unused_fns = self.declared.fns.iter().filter(|def| !self.used.fns.contains(&def.id));
         let reported: FxHashSet<Span> = found.iter().map(|warning| warning.primary.span).collect();

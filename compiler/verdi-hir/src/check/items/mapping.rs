@@ -481,7 +481,7 @@ impl BodyChecker<'_, '_> {
         used: Use,
         parameters: &mut Vec<Code>,
     ) -> Template {
-        let template = self.template(text, setting, parameters);
+        let template = self.template(text, (setting, used != Use::Free), parameters);
         let piece =
             |piece: &Piece| if let Piece::Text(text) = piece { text.clone() } else { "200".to_owned() };
         let sample: String = template.iter().map(piece).collect();

@@ -12,9 +12,9 @@ use verdi_core::Op;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 
 impl Checker<'_> {
-    /// One warning for each such loop.
-    pub(crate) fn loops_without_order(&self) -> Vec<Diagnostic> {
-        let mut loops = BTreeSet::new();
+    /// One warning for each such loop, and for each transaction that is never committed.
+    pub(crate) fn doubts_about_databases(&self) -> Vec<Diagnostic> {
+        let mut found = Vec::new();
         for instance in &self.declared.instances {
             let node = &self.program.systems[instance.node];
             let is_database = node.name == DATABASE && self.program.library_files.contains(&node.span.file);
@@ -27,11 +27,12 @@ impl Checker<'_> {
                 let calls = members.calls.iter().filter(|call| call.kind == id).map(|call| &call.code);
                 let handlers = kind.handlers.iter().map(|handler| &handler.code);
                 for code in handlers.chain(calls).chain(kind.procs.values().map(|proc| &proc.code)) {
-                    loops.extend(client.locking_loops(code));
+                    found.extend(client.locking_loops(code).into_iter().map(warning));
+                    found.extend(client.uncommitted(code));
                 }
             }
         }
-        loops.into_iter().map(warning).collect()
+        found
     }
 }
 
@@ -45,10 +46,10 @@ fn warning(source: Span) -> Diagnostic {
 }
 
 /// A kind of node that may call a database.
-struct Client<'a> {
-    members: &'a Members,
+pub(super) struct Client<'a> {
+    pub(super) members: &'a Members,
     kind: &'a Kind,
-    database: KindId,
+    pub(super) database: KindId,
 }
 
 impl Client<'_> {
@@ -86,7 +87,7 @@ impl Client<'_> {
         }
     }
 
-    fn is_call(&self, expr: &Expr, names: &[&str]) -> bool {
+    pub(super) fn is_call(&self, expr: &Expr, names: &[&str]) -> bool {
         let ExprKind::Wait(wait, _) = &expr.kind else { return false };
         let WaitFor::Answer(call) = wait.until else { return false };
         let call = &self.members.calls[call as usize];

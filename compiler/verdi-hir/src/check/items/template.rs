@@ -77,11 +77,14 @@ impl<'t> Written<'t> {
     }
 }
 
-/// The holes of a string, with their braces. `${NAME}` belongs to the shell.
-fn holes(text: &str, setting: Setting) -> impl Iterator<Item = (Range<usize>, Written<'_>)> {
+/// The holes of a string, with their braces. `${NAME}` reads the environment in a command, and in a message of HTTP
+/// that `is_sent`. There, `${amount}` is a dollar sign and a value.
+fn holes(text: &str, setting: Setting, is_sent: bool) -> impl Iterator<Item = (Range<usize>, Written<'_>)> {
     text.match_indices('{').filter_map(move |(open, _)| {
         let close = open + 1 + text[open + 1..].find(['{', '}'])?;
-        let is_of_shell = setting == Setting::Process && text[..open].ends_with('$');
+        let is_capital = text[open + 1..].starts_with(|c: char| c.is_ascii_uppercase());
+        let is_of_shell =
+            (setting == Setting::Process || is_sent && is_capital) && text[..open].ends_with('$');
         let written = Written::read(&text[open + 1..close], setting)?;
         (text[close..].starts_with('}') && !is_of_shell).then_some((open..close + 1, written))
     })
@@ -92,7 +95,7 @@ impl BodyChecker<'_, '_> {
     pub(crate) fn template(
         &mut self,
         text: &ast::Text,
-        setting: Setting,
+        (setting, is_sent): (Setting, bool),
         parameters: &mut Vec<Code>,
     ) -> Template {
         let mut pieces = Vec::new();
@@ -101,7 +104,7 @@ impl BodyChecker<'_, '_> {
             let source = &self.checker.sources[self.env.module].text[span.start as usize..span.end as usize];
             let mut end = 0;
             let mut source_end = 0;
-            for (range, written) in holes(string, setting) {
+            for (range, written) in holes(string, setting, is_sent) {
                 plain.push_str(&string[end..range.start]);
                 end = range.end;
                 // Escapes can spell a hole that the source does not show.

@@ -2,6 +2,7 @@
 
 use super::suggest::{did_you_mean, listed};
 use crate::check::Checker;
+use crate::check::body::foreign_services::service;
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_syntax::ast::{self, UseSource};
 
@@ -93,7 +94,12 @@ impl<'a> Checker<'a> {
         let Some((from, declaration)) = found else {
             let names: Vec<String> = files.iter().flat_map(|from| self.exported(*from)).collect();
             let error = Diagnostic::error(codes::V0209, name.span, format!("that file declares no `{key}`"));
-            self.report(did_you_mean(error, name.span, key, names.iter().map(String::as_str)));
+            self.report(match service(key).filter(|it| names.iter().any(|known| known == it)) {
+                Some(service) => {
+                    error.fix(format!("the library models it as `{service}`"), name.span, service)
+                }
+                None => did_you_mean(error, name.span, key, names.iter().map(String::as_str)),
+            });
             return;
         };
 

@@ -1,6 +1,7 @@
 //! Suggestions for misspelt names.
 
 use crate::check::Checker;
+use verdi_core::is_hidden;
 use verdi_diagnostics::{Diagnostic, Span};
 
 /// The number of errors after which suggestions are left out. It is more than a report shows.
@@ -29,6 +30,7 @@ pub(crate) fn closest<'n>(name: &str, among: impl IntoIterator<Item = &'n str>) 
         };
         if candidate != name
             && !candidate.is_empty()
+            && !is_hidden(candidate)
             && distance <= limit
             && best.is_none_or(|(least, _)| distance < least)
         {
@@ -51,9 +53,10 @@ pub(crate) fn did_you_mean<'n>(
     }
 }
 
-/// A list for messages: `a`, `b` and `c`. It has at most six names.
+/// A list for messages: `a`, `b` and `c`. It has at most six names, and none of the compiler's.
 pub(crate) fn listed<'n>(names: impl IntoIterator<Item = &'n str>) -> String {
-    let mut quoted: Vec<String> = names.into_iter().map(|name| format!("`{name}`")).collect();
+    let shown = names.into_iter().filter(|name| !is_hidden(name));
+    let mut quoted: Vec<String> = shown.map(|name| format!("`{name}`")).collect();
     let more = quoted.len().saturating_sub(6);
     quoted.truncate(6);
     if more > 0 {

@@ -20,7 +20,6 @@ use crate::check::body::taint::Taint;
 use crate::check::body::{BodyChecker, Context, Env, Scope};
 use crate::check::resolve::index::List;
 use crate::check::resolve::owner::Owner;
-use crate::check::resolve::suggest::{did_you_mean, listed};
 use crate::hir::{
     Call, Check, CheckOrigin, Clauses, Code, CtorRef, Expr, ExprKind, Fire, KindId, LocalId, Network,
     Pattern, PatternKind, ProcId, Quorum, Stmt, StmtKind, Ty, Variant, Wait, WaitFor,
@@ -234,7 +233,9 @@ impl BodyChecker<'_, '_> {
         match &callee.kind {
             // A name that is being written may have no letter yet.
             ast::ExprKind::Field(nodes, name)
-                if is_capital(&name.text) || self.checker.is_cursor(name.span) =>
+                if is_capital(&name.text)
+                    || self.checker.is_cursor(name.span)
+                    || self.is_single_node(nodes) =>
             {
                 let (expr, ghost) =
                     self.tracking_ghost(|b| b.await_call(span, (quorum, nodes), (name, args), within));
@@ -264,6 +265,13 @@ impl BodyChecker<'_, '_> {
                 error(span)
             }
         }
+    }
+
+    /// Whether an expression is the name of a node. Only a call can be meant after `await` and that name.
+    fn is_single_node(&self, e: &ast::Expr) -> bool {
+        let ast::ExprKind::Name(name) = &e.kind else { return false };
+        let mut kinds = self.checker.members(self.env.owner).into_iter().flat_map(|it| it.kinds.iter());
+        kinds.any(|(id, kind)| kind.name == name.text && self.checker.is_single(self.env.owner, id))
     }
 
     fn await_proc(&mut self, span: Span, call: &ast::Expr, name: &ast::Name) -> Expr {
@@ -320,6 +328,10 @@ impl BodyChecker<'_, '_> {
             );
             self.report(report.also(request.span, "this declaration restricts who can call it"));
         }
+        if let Some(report) = self.wrong_twin(&kind, &request, (name, args)) {
+            self.report(report);
+            return self.failed(span, args);
+        }
         self.checker.refer(name.span, request.span);
         self.callee = request.span;
         let Some(args) = self.call_args(&format!("the call `{}`", name.text), span, &request.fields, args)
@@ -358,24 +370,10 @@ impl BodyChecker<'_, '_> {
                 "`of` needs a list or set of nodes, but this is a single node",
             ),
             Ty::Kind(_, kind) => {
-                let members = self.checker.members(self.env.owner)?;
                 if let Some(at) = self.checker.call_named(self.env.owner, kind, &name.text) {
                     return Some((ty, at));
                 }
-                let names =
-                    || members.calls.iter().filter(|it| it.kind == kind).map(|it| it.request.name.as_str());
-                let message = format!("`{}` has no call `{}`", members.kinds[kind].name, name.text);
-                let note = match names().next() {
-                    Some(_) => format!("it has {}", listed(names())),
-                    None => format!("declare it there: `on call {} {{ … }}`", name.text),
-                };
-                did_you_mean(
-                    Diagnostic::error(codes::V0420, name.span, message),
-                    name.span,
-                    &name.text,
-                    names(),
-                )
-                .note(note)
+                self.no_such_call(kind, name)?
             }
             other => {
                 let message = format!(

@@ -30,8 +30,17 @@ impl CheckArgs {
     /// The arguments of the command that does the same, if `--history` is given.
     pub(super) fn as_history(&self) -> Option<HistoryArgs> {
         // `--history` conflicts with all others.
-        let ReportArgs { json, out: _, format: _, coverage: _, junit: _, sarif: _, print: _, no_progress: _ } =
-            self.reports;
+        let ReportArgs {
+            json,
+            out: _,
+            format: _,
+            coverage: _,
+            junit: _,
+            sarif: _,
+            print: _,
+            no_progress: _,
+            deny_warnings: _,
+        } = self.reports;
         Some(HistoryArgs {
             logs: self.histories.history.clone(),
             // Each of `--as` and `--history` requires the other.

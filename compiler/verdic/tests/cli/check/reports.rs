@@ -7,5 +7,6 @@ mod literals;
 mod long_runs;
 mod never;
 mod passes;
+mod plain_words;
 mod reasons;
 mod verdicts;

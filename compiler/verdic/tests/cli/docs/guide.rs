@@ -2,19 +2,29 @@
 
 use crate::verdic;
 
+/// The essentials, and then each topic that they list.
+fn pages() -> Vec<String> {
+    let essentials = verdic(&["guide"]).out;
+    let table = essentials.lines().skip_while(|line| !line.starts_with("| topic")).skip(2);
+    let topics = table.map_while(|row| row.split('`').nth(1)).map(|topic| verdic(&["guide", topic]).out);
+    [essentials.clone()].into_iter().chain(topics).collect()
+}
+
 #[test]
-fn the_guide_is_one_page_of_plain_markdown() {
-    let printed = verdic(&["guide"]);
-    assert!(printed.code == 0 && printed.out.starts_with("# Verdi cheat sheet\n"), "{}", printed.err);
-    let words = printed.out.split_whitespace().count();
-    assert!((2_000..=5_000).contains(&words), "it has {words} words");
-    assert!(printed.out.contains("```verdi\n") && !printed.out.contains("```verdi,"));
-    assert!(!printed.out.contains(".md)") && !printed.out.contains(".md#"), "a terminal follows no links");
+fn the_guide_has_short_pages_of_plain_markdown() {
+    let pages = pages();
+    assert_eq!(pages.len(), 8);
+    for page in pages {
+        let words = page.split_whitespace().count();
+        assert!(page.starts_with("# ") && (150..=3_600).contains(&words), "{words} words in {page}");
+        assert!(!page.contains("```verdi,") && !page.contains("```text,"));
+        assert!(!page.contains(".md)") && !page.contains(".md#"), "a terminal follows no links");
+    }
 }
 
 #[test]
 fn the_guide_names_every_network_and_service_of_the_library() {
-    let guide = verdic(&["guide"]).out;
+    let guide = pages().concat();
     let library = verdic(&["stdlib"]).out;
     let declared = library.lines().filter_map(|line| {
         let rest = line.strip_prefix("node ").or_else(|| line.strip_prefix("network "))?;

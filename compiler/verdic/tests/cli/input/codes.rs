@@ -10,10 +10,14 @@ fn assert_reports(args: &[&str], code: &str, exit: i32) {
 }
 
 #[test]
-fn a_file_without_checks_is_noted() {
+fn a_run_without_checks_fails() {
     let folder = Folder::new();
     let file = folder.file("a.verdi", "system S {\n  node A { }\n}\n");
-    assert_reports(&["check", &file], "V0703", 0);
+    assert_reports(&["check", &file], "V0703", 2);
+    assert_reports(&["check", &file, "--only-types"], "no errors", 0);
+
+    folder.file("b.verdi", "system T {\n  node A { }\n}\ncheck \"b\" T { under async }\n");
+    assert_reports(&["check", &folder.0.path().to_string_lossy()], "1 check as expected", 0);
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! `--record`, from a model with empty nodes to rules that agree.
+//! `--record`: a whole model from an outline, and draft rules for a model that the user has begun.
 
 use super::stage::Stage;
 
@@ -66,6 +66,8 @@ fn pasted(stage: &Stage, recording: &str) -> String {
 #[ignore = "needs python, postgresql, redis"]
 fn drafts_name_generated_values_and_agree_when_pasted() {
     let stage = Stage::new().with_postgres(None).with_redis();
+    let outline = stage.folder.read("recorded.verdi");
+    stage.folder.file("recorded.verdi", outline.replace("node Db {}", "node Db { state _rows: int = 0 }"));
 
     let of_empty_nodes = stage.assert(
         "recorded.verdi --record",
@@ -89,6 +91,93 @@ fn drafts_name_generated_values_and_agree_when_pasted() {
     let of_calls = stage.assert("pasted.verdi --record", 0, &["call Remove = ", "with names:"]);
     stage.folder.file("pasted.verdi", pasted(&stage, &of_calls.out));
     stage.assert("pasted.verdi", 0, &["✓ agrees"]);
+}
+
+/// Records an outline, and requires a model without warnings with which the program agrees.
+#[track_caller]
+fn recorded_model(stage: &Stage, line: &str, parts: &[&str]) -> String {
+    let recorded = stage.assert(&format!("{line} --record"), 0, parts);
+    assert!(!recorded.err.contains("warning"), "{}", recorded.err);
+    let path = stage.folder.file("model.verdi", &recorded.out);
+    assert_eq!(crate::verdic(&["check", &path, "--deny-warnings"]).code, 0, "{}", recorded.out);
+    assert_eq!(crate::verdic(&["fmt", "--check", &path]).code, 0, "{}", recorded.out);
+    stage.assert("model.verdi", 0, &["✓ agrees"]);
+    recorded.out
+}
+
+#[test]
+#[ignore = "needs python, postgresql, redis"]
+fn an_outline_with_three_services_becomes_a_model_that_agrees() {
+    let stage = Stage::new().with_postgres(None).with_redis();
+    recorded_model(
+        &stage,
+        "recorded.verdi",
+        &["await Db.InsertOrders", "await Cache.IncrTickets", "await Mail.PostOrders"],
+    );
+}
+
+/// A stage with the example of the skill, and with the outline of the guide.
+fn stage_of_skill() -> Stage {
+    let mut stage = Stage::new();
+    let port = stage.start_redis("");
+    stage.set("REDIS_PORT", port.to_string());
+    stage.copy("../../../skill/assets");
+
+    let guide = crate::verdic(&["guide", "drive"]).out;
+    let outline = guide.split("```").nth(1).and_then(|block| block.strip_prefix("text\n"));
+    stage.folder.file("outline.verdi", outline.expect("the guide begins with an outline"));
+    stage
+}
+
+#[test]
+#[ignore = "needs python, redis"]
+fn the_guide_leads_from_an_outline_to_a_confirmed_race() {
+    let stage = stage_of_skill();
+    let mut model =
+        recorded_model(&stage, "outline.verdi", &["if exists_claimed_answer == 1 { output Conflict"]);
+    for (recorded, completed) in [
+        (
+            "{ choose recorded in [0, 1]; recorded }",
+            "{ if claimed { 1 } else { 0 } }\nstate claimed: bool = false",
+        ),
+        ("on call SetClaimed {}", "on call SetClaimed { claimed := true }"),
+        ("      output Done", "granted += 1; output Done"),
+        ("    input Claim\n", "input Claim; ghost state granted: int = 0\n"),
+        ("  node Redis {", "invariant granted_once: Web.granted <= 1\nnode Redis {"),
+        ("  bound packets <= 1", ""),
+    ] {
+        assert_eq!(model.matches(recorded).count(), 1, "{recorded} in {model}");
+        model = model.replace(recorded, completed);
+    }
+    stage.folder.file("model.verdi", &model);
+    stage.assert("model.verdi", 1, &["✗ confirmed granted_once"]);
+
+    let read = "await Redis.ExistsClaimed";
+    stage.folder.file(
+        "model.verdi",
+        model.replace("await Redis.SetClaimed", &format!("{read}; {read}; await Redis.SetClaimed")),
+    );
+    let rest = "the model's remaining calls: ExistsClaimed, ExistsClaimed, SetClaimed the program's remaining calls: SetClaimed";
+    stage.assert("model.verdi", 1, &["✗ differs", rest]);
+}
+
+#[test]
+#[ignore = "needs python, redis"]
+fn the_example_of_the_skill_is_driven_from_its_folder() {
+    let stage = stage_of_skill();
+    assert_eq!(crate::verdic(&["new", "--skill", &stage.folder.path("skills")]).code, 0);
+    stage.assert("skills", 0, &["✓ confirmed granted_once", "✓ agrees"]);
+}
+
+#[test]
+#[ignore = "needs python, redis"]
+fn a_refused_request_is_shown_as_it_was_sent() {
+    let stage = stage_of_skill();
+    let outline = stage.folder.read("outline.verdi");
+    stage.folder.file("outline.verdi", outline.replace("POST /claim", "PUT /${KIND}/$KIND"));
+    let shown = "No request reached Redis. Each request was refused: // PUT /spring/$KIND → 501";
+    stage.assert("KIND=spring outline.verdi --record", 0, &[shown, "only with braces"]);
+    stage.assert("outline.verdi --record", 2, &["reads `KIND`, which is not set"]);
 }
 
 #[test]

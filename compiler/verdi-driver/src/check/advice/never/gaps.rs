@@ -15,6 +15,7 @@ use verdi_core::{
     TimerRole, Value,
 };
 use verdi_hir::hir::{self, ExprKind, Wait, WaitFor};
+use verdi_hir::known::services::FAULT_TIMERS;
 use verdi_hir::visit::{TreeNode, preorder};
 use verdi_machine::Milestone;
 
@@ -73,6 +74,13 @@ impl Gaps<'_> {
             return None;
         }
         let cause = self.unhandled_timer(handler.kind, event).and_then(|it| self.cause(handler.kind, it));
+        if let (false, Event::Timeout(timer)) = (is_own, event)
+            && let Some((_, what)) =
+                FAULT_TIMERS.iter().find(|it| self.program.timers[timer as usize].name == it.0)
+        {
+            return Some((Gap::Faults { what, service: kind.name.to_string() }, cause));
+        }
+
         let place = is_own.then(|| self.place(declared.span));
         Some((Gap::Handler { name: declared.name.to_string(), kind: kind.name.to_string(), place }, cause))
     }

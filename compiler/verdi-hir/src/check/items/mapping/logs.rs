@@ -90,7 +90,7 @@ impl NodeChecker<'_, '_> {
         let mut body = BodyChecker::new(self.checker, self.env.clone());
         let local = body.declare_param(&field.text, field.span, ty);
         body.info[local].exempt = true;
-        let line = body.template(text, Setting::Log, self.parameters);
+        let line = body.template(text, (Setting::Log, false), self.parameters);
         let nothing = make(text.span, unit(), ExprKind::Tuple(Vec::new()));
         body.finish(BodyId::Other(Context::Const.class()), vec![local], nothing);
 
