@@ -28,7 +28,7 @@ pub use time::TimeNote;
 pub(crate) use words::{feature_name, stop_reason};
 
 use std::fmt::{self, Display};
-use verdi_explore::Asymmetry;
+use verdi_explore::{Asymmetry, Feature};
 
 /// If so many pairs of worlds are expected to share a fingerprint, that limits a pass.
 const COLLISIONS_OF_NOTE: f64 = 1e-3;
@@ -88,7 +88,9 @@ impl Note {
                 | RestartNote::ReduceDidNotEnd(_),
             )
             | Self::Size(SizeNote::Growth { .. })
+            | Self::Proof(ProofNote::SubjectTooLarge { .. })
             | Self::Time(TimeNote::RunsOfZones) => true,
+            Self::Setup(SetupNote::LeftOut { features, .. }) => features == &[Feature::ReducedWaits],
             _ => self.is_routine(),
         }
     }

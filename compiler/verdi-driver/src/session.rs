@@ -293,7 +293,7 @@ impl Session {
     }
 
     /// Whether a file is of the library, in scope or imported. One that the user asks to check is the user's.
-    pub(crate) fn is_library(&self, file: FileId) -> bool {
+    pub fn is_library(&self, file: FileId) -> bool {
         let is_it = |module: &stdlib::LibraryModule| {
             module.path == self.files.name(file) && module.text == self.files.text(file)
         };

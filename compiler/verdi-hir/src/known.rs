@@ -115,7 +115,7 @@ pub mod services {
     pub const WRITES: [&str; 8] =
         ["Write", "Insert", "Delete", "Upsert", "UpdateWhere", "DeleteWhere", "Update", "UpdateAll"];
     /// The timers of services, each with the faults that it causes.
-    pub const FAULT_TIMERS: [(&str, &str); 15] = [
+    pub const FAULT_TIMERS: [(&str, &str); 16] = [
         ("disconnect", "lost connections to"),
         ("cut_statement", "lost connections to"),
         ("reap", "the end of a crashed client's transactions in"),
@@ -129,6 +129,7 @@ pub mod services {
         ("bury", "members that are expelled from"),
         ("stall", "stalls of"),
         ("recover", "the end of a stall of"),
+        ("reverse_tags", "tags in another order at"),
         ("catch_up", "caches that catch up with"),
         ("stay_behind", "caches that lag behind"),
     ];

@@ -29,6 +29,7 @@ mod blocks;
 mod brackets;
 mod builder;
 mod combine;
+mod divisions;
 mod explain;
 mod foreign;
 mod format;
@@ -157,5 +158,8 @@ fn read<T>(
     let too_deep = !brackets.too_deep.is_empty();
     let mut parser = recover::LineParser::new(file, text, &lexed.docs, lexed.diagnostics, too_deep);
     let result = run(&mut parser, &tokens);
-    (result, parser.finish())
+    let errors = parser.finish();
+    let divisions =
+        if errors.is_empty() { Vec::new() } else { divisions::hidden_by_comments(file, text, &errors) };
+    (result, if divisions.is_empty() { errors } else { divisions.into_iter().take(ERRORS_MAX).collect() })
 }

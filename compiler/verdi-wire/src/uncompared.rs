@@ -154,7 +154,7 @@ impl Display for Uncompared {
             Self::Field(field, Unread::Uncommitted) => {
                 write!(f, "`{field}` has its value from a write that no other client could see")
             }
-            Self::Argument(call) => write!(f, "no pattern compares an argument of `{call}`"),
+            Self::Argument(call) => write!(f, "one of the arguments of `{call}` is in no pattern"),
             Self::Answer(call) => write!(f, "no pattern compares the answer of `{call}`"),
             Self::Output(output) => write!(f, "no pattern compares the output `{output}`"),
             Self::Horizon => f.write_str("the program went on beyond a limit of the check"),

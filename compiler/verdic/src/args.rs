@@ -293,13 +293,13 @@ mod tests {
     const ACCEPTED: [(&str, &str); 3] = [
         (
             "ladder",
-            "check system bound clocks no-tests engine workers search reduce no-reduce seed runs steps count-all symmetry collapse \
+            "deny-warnings check system bound clocks no-tests engine workers search reduce no-reduce seed runs steps count-all symmetry collapse \
              symbolic depth max-worlds memory time checkpoint-every faults as history-format history-fail \
              chart layer out format json no-progress junit sarif color ascii all-steps show verbose zones width help",
         ),
         (
             "replay",
-            "check system under bound clocks no-tests engine workers search simulate swarm no-reduce seed runs steps \
+            "deny-warnings check system under bound clocks no-tests engine workers search simulate swarm no-reduce seed runs steps \
              count-all symmetry symbolic depth max-worlds memory time checkpoint-every faults generic as \
              history-format history-fail chart layer out format json no-progress junit sarif print color ascii \
              all-steps show verbose zones width help",

@@ -292,19 +292,15 @@ fn the_ladder_says_which_network_breaks_what() {
 }
 
 #[test]
-fn endless_models_are_told_before_the_search() {
+fn an_endless_model_gets_advice_once() {
     #[derive(Default)]
-    struct Warned(Vec<String>, u32);
+    struct Warned(Vec<String>);
     impl Reporter for Warned {
         fn warn(&mut self, _: &verdi_diagnostics::Files, diagnostic: Diagnostic) {
             // The other warnings depend on the search.
             if diagnostic.code == codes::V0702 {
-                assert_eq!(self.1, 0, "a search had begun");
                 self.0.push(diagnostic.message);
             }
-        }
-        fn done(&mut self) {
-            self.1 += 1;
         }
     }
     let check = |bounds: &str| {
@@ -318,8 +314,10 @@ fn endless_models_are_told_before_the_search() {
     {
         let session = session(&check(bounds));
         let mut warned = Warned::default();
-        check_all(&session, &options, &mut warned).unwrap();
-        assert_eq!(warned.0.len(), count, "{bounds}: {:?}", warned.0);
+        let report = check_all(&session, &options, &mut warned).unwrap().report.checks.remove(0);
+        let advice = report.notes.iter().filter(|note| note.to_string().contains("add `bound duplicate"));
+        let is_open = report.rows.iter().any(|row| !row.expected);
+        assert_eq!(warned.0.len() + advice.count(), count * usize::from(is_open), "{bounds}: {:?}", warned.0);
     }
 }
 

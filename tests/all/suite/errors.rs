@@ -45,6 +45,7 @@ const TESTED_ELSEWHERE: &[(Code, &str)] = &[
     (codes::V0424, "tests/transcripts/settled/misplaced.verdi"),
     (codes::V0738, "compiler/verdic/tests/cli/check/reports/passes/witnesses.rs"),
     (codes::V0739, "compiler/verdic/tests/cli/check/reports/passes/witnesses.rs"),
+    (codes::V0702, "tests/transcripts/deadlocks/hiding_steps.verdi"),
     (codes::V0750, "tests/transcripts/threads/crashed_loop.verdi"),
     (codes::V0751, "tests/transcripts/threads/hotel.verdi"),
     (codes::V0755, "tests/transcripts/services/lock_order.verdi"),

@@ -15,7 +15,7 @@ on message Unlock { queue.pop_front() }
 remove the declaration."#;
     V0604 "handler never runs" r#"Handlers are tried in order, and the first one whose pattern and guard match
 runs. An earlier handler takes all events of this one. Put the more specific handler first, or give the
-earlier one a guard: `on message Lock when queue.is_empty() { }`."#;
+earlier one a guard: `on message Lock when queue.is_empty() { }`. The rules of a `program` are tried in order too."#;
     V0605 "redundant pattern" r#"The arms before this one match every value that it matches, so it is never
 reached. Or the pattern of an `if let` or a `let … else` matches everything, so its `else` is never reached."#;
     V0606 "unreachable code" r#"The code before this always returns, so this code never runs."#;
@@ -52,8 +52,8 @@ await until job is Some(next_id)   // after this, `next_id` is the job
 packet. Only a network with `packets: fifo` has such an order. Under any other network, the order is arbitrary,
 so a verdict would say nothing about the order of deliveries. Check under `sync`, wrap the system in `in_order`,
 or name the other properties of the check with `holds`."#;
-    V0614 "change without effect" r#"Nothing reads this variable after it is changed. All values are copies, so the
-change does not reach the list, map or field from which the variable has got its value. Change that one:
+    V0614 "change without effect" r#"This changes a variable, where the state of the node was probably meant. A new
+variable hides a field of the same name. And all values are copies, so a change does not reach the list, map or field from which the variable has got its value. Change that one:
 
 ```verdi
 for i in 0..jobs.len() { jobs[i].attempts += 1 }
@@ -63,9 +63,12 @@ with `/`, which rounds towards zero. If this is meant as a comment, add a word t
     V0616 "string is not interpolated" r#"Only the strings of a `program` replace names in braces. Elsewhere,
 `"lock:{user}"` is the same text for every user. Use a value as the key: `user`, `("lock", user)`, or
 `Lock(user)` with `type Key = Lock(user: int) | Seat(number: int)`."#;
-    V0617 "range with one element" r#"A range excludes its end, unlike in TLA+. So `1..2` is `[1]`, and `1..=2` is
-`[1, 2]`."#;
+    V0617 "range that is one element short" r#"A range excludes its end, unlike in TLA+. So `1..2` is `[1]`, and `1..=2` is
+`[1, 2]`. `choose x in 0..1` has one outcome, and `for _ in 1..3` has two rounds."#;
     V0618 "implication inside `exists`" r#"`a ==> b` is true if `a` is false. So `exists t in Task: t.running ==>
 t.leased` is true as soon as one task is not running. To say that every running task is leased, write `forall`. To
 say that some task is both, write `&&`."#;
+    V0619 "key that nothing has" r#"A property looks up a text that occurs nowhere else in the program. No handler
+can store that key, so the property sees only the default, and holds for that reason alone. Correct the key, or give
+it a name that the handlers use too: `let stock = "stock"`."#;
 }

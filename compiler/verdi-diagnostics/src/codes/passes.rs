@@ -33,7 +33,7 @@ If your query has `ORDER BY` on the key, loop over a list: `[key for key in foun
 with one `UpdateWhere` or `DeleteWhere`, which tries every order.
 "#;
     V0756 "transaction is never committed" r#"
-This transaction writes, but nothing commits it. So no row changes, and an invariant about the rows holds for that
+After this write, the handler can end without a commit. So no row changes, and an invariant about the rows holds for that
 reason alone. Many libraries commit at the end of a block. A model has to say so:
 
 ```verdi

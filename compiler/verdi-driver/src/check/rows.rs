@@ -87,7 +87,7 @@ pub(crate) fn row(session: &Session, result: &SearchResult, id: PropertyId, laye
         let time_stops = matches!(standstill, time::standstill::Standstill::After(_));
         return Row { reason, time_stops, trace, ..Row::new(property, Verdict::Inconclusive, false) };
     }
-    if found_nothing && has_unexpected_error(result) {
+    if found_nothing && !property.kind.is_live() && has_unexpected_error(result) {
         let reason = Some("some runs end early in a runtime error: see `no_fault`".to_owned());
         return Row { reason, ..Row::new(property, Verdict::Inconclusive, false) };
     }
@@ -107,12 +107,11 @@ pub(crate) fn row(session: &Session, result: &SearchResult, id: PropertyId, laye
     Row { reason, trace, searched_within, ..Row::new(property, verdict, expected) }
 }
 
-/// Whether the search has found a runtime error that the check does not claim.
+/// Whether runs have ended in a runtime error that the check does not claim.
 fn has_unexpected_error(result: &SearchResult) -> bool {
-    result.machine.program().properties.iter().any(|(id, property)| {
-        (property.kind, property.expect) == (PropertyKind::NoFault, Expect::Holds)
-            && result.outcome.answers[id.as_u32() as usize].is_found()
-    })
+    let mut properties = result.machine.program().properties.values();
+    matches!(&result.outcome.coverage, Coverage::Complete(limits) if limits.error.is_some())
+        && properties.any(|it| (it.kind, it.expect) == (PropertyKind::NoFault, Expect::Holds))
 }
 
 /// Whether the constraint is false in every initial world.

@@ -479,11 +479,15 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
 
         exprs.iter().for_each(|expr| self.report_traps(expr));
         self.report_dead_writes(exprs[0]);
-        for (id, local) in &self.locals {
+        for id in self.locals.keys() {
             let info = &self.info[id];
-            if !info.used && !info.exempt && local.ty != Ty::Error {
-                let warning = self.unused_variable(id);
-                self.checker.report(warning);
+            if info.exempt || self.locals[id].ty == Ty::Error {
+                continue;
+            }
+            if info.used {
+                self.suspect_hidden_field(id);
+            } else {
+                self.report(self.unused_variable(id));
             }
         }
     }

@@ -103,15 +103,11 @@ impl<'a> Lowering<'a> {
 
         let mut clauses = Vec::new();
         for domain in &check.domains {
-            let input = &self.members().inputs[domain.input as usize];
+            let input = self.members().inputs.get(domain.input as usize)?;
+            let (label, _) = input.fields.get(domain.field as usize)?;
             let own = values[&(domain.input, domain.field)].iter().take(COLUMNS_MAX);
             let own: Vec<String> = own.map(literal).collect::<Option<_>>()?;
-            clauses.push(format!(
-                "{}.{} = [{}]",
-                input.name,
-                input.fields[domain.field as usize].0,
-                own.join(", ")
-            ));
+            clauses.push(format!("{}.{label} = [{}]", input.name, own.join(", ")));
         }
         let text = clauses.join(" and ");
         (check.assumed_domains.is_empty() && (1..=COLUMNS_MAX).contains(&text.len())).then_some(text)

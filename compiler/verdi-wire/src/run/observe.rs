@@ -75,7 +75,14 @@ impl Run<'_, '_, '_> {
         });
 
         let mut sides = self.sides(explanation, Vec::new());
-        let Some(call) = expired else { return Halt::Differs(sides) };
+        let Some(call) = expired else {
+            let missed = self.missing(explanation).find_map(|effect| match effect {
+                Effect::Request(call) => self.near_miss(call),
+                _ => None,
+            });
+            sides.causes.extend(missed);
+            return Halt::Differs(sides);
+        };
         sides.causes.push(format!(
             "the timeout of {} of {} ended while the request waited in {}; make that timeout longer than a run",
             call.request,

@@ -129,7 +129,7 @@ impl Run<'_, '_, '_> {
     }
 
     /// The unmapped request of this step that is most like a rule for the call.
-    fn near_miss(&self, call: &Call) -> Option<String> {
+    pub(super) fn near_miss(&self, call: &Call) -> Option<String> {
         let name = call.request.name();
         let mut misses = Vec::new();
         for passed in &self.network.hub.passed {

@@ -15,7 +15,7 @@ use history::HistoryFlags;
 use std::path::PathBuf;
 use std::sync::Arc;
 use verdi_diagnostics::render::sarif;
-use verdi_diagnostics::{Diagnostic, Severity, codes};
+use verdi_diagnostics::{Diagnostic, Severity, Span, codes};
 use verdi_driver::commands::{check_all, ladder_all, problems, replay_trace};
 use verdi_driver::fs::Disk;
 use verdi_driver::options::{CheckOptions, headings};
@@ -217,6 +217,10 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
     if session.has_errors() {
         return finish(args, console, &session, session.diagnostics.clone(), Report::default());
     }
+    if let Some(error) = nothing_to_check(&session, args) {
+        let diagnostics = session.diagnostics.iter().cloned().chain([error]).collect();
+        return finish(args, console, &session, diagnostics, Report::default());
+    }
     console.diagnostics(&session.files, &session.diagnostics);
     let mut reporter = ConsoleReporter::new(console, !args.reports.json)
         .quiet(args.reports.no_progress)
@@ -252,21 +256,32 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
         verdi_diagnostics::sort(&mut all);
         return finish(args, console, &session, all, report);
     }
-    if report.checks.is_empty() && report.tests.is_empty() && report.ladders.is_empty() {
-        let (code, files) = (codes::V0703, if args.files.len() == 1 { "it has" } else { "they have" });
-        let names: Vec<String> = args.files.iter().map(|path| format!("`{}`", path.display())).collect();
-        anyhow::bail!(
-            "nothing was checked in {}, because {files} no `check`: add one, such as `check \"it is safe\" Name {{ under \
-             async }}`. `--only-types` only looks for errors, and `verdic explain {code}` says more",
-            names.join(", ")
-        );
-    }
     for ladder in report.ladders.iter().filter(|_| !args.reports.json) {
         console.out(&format!("{}\n", ladder_text(ladder, &console.style)));
     }
     let mut all = session.diagnostics.clone();
     all.append(&mut reporter.warnings);
     finish(args, console, &session, all, report)
+}
+
+/// The error for files without a check or a test. A job in CI must not pass on them.
+fn nothing_to_check(session: &Session, args: &CheckArgs) -> Option<Diagnostic> {
+    let has_tests = args.options.tests && !args.subject.ladder && session.tests().next().is_some();
+    if session.checks().next().is_some() || has_tests {
+        return None;
+    }
+
+    let own = |span: &Span| !session.is_library(span.file);
+    let system = session.program.systems.values().find(|system| own(&system.span));
+    let span =
+        system.map(|it| it.span).or_else(|| session.files.ids().map(|it| Span::new(it, 0, 0)).find(own))?;
+    let name = system.map_or("Name", |it| it.name.as_str());
+    let error = Diagnostic::error(codes::V0703, span, "nothing was checked, because there is no `check`");
+    Some(
+        error
+            .note(format!("add one, such as `check \"it is safe\" {name} {{ under async }}`"))
+            .note("to look only for errors, pass `--only-types`"),
+    )
 }
 
 fn only_types(args: &CheckArgs, console: &Console, session: &Arc<Session>) -> anyhow::Result<Exit> {

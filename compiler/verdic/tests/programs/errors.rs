@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use crate::common::Folder;
 use crate::expectations::{Reported, differences, expectations, without_expectations};
-use crate::{check, elements, programs, read};
+use crate::{NO_CHECK, check, elements, programs, read};
 
 /// The folder of programs that are about no single code.
 const NEWCOMERS: &str = "newcomers";
@@ -30,11 +30,13 @@ pub(crate) fn assert_stated(path: &str, subject: &str) {
 
     let report = ended.json();
     let diagnostics = elements(&report["diagnostics"]).iter().filter(|one| one["severity"] != "note");
-    let reported: Vec<Reported> = diagnostics.map(parse_diagnostic).collect();
+    let (without_check, diagnostics): (Vec<&Value>, Vec<&Value>) =
+        diagnostics.partition(|one| one["code"] == NO_CHECK);
+    let reported: Vec<Reported> = diagnostics.into_iter().map(parse_diagnostic).collect();
     let wrong = differences(&expected, &reported);
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 
-    let has_error = expected.iter().any(|one| one.severity == "error");
+    let has_error = !without_check.is_empty() || expected.iter().any(|one| one.severity == "error");
     assert_eq!(ended.code == 2, has_error, "it exits with {}: {}", ended.code, ended.err);
 }
 

@@ -24,6 +24,9 @@ use common::{Ended, SLOW_PROGRAMS, root, verdic};
 /// The most worlds that a check may have. A larger one belongs in `tests/suite/large`.
 const WORLDS_MAX: u64 = 2_000_000;
 
+/// The code of the error for a file without a check.
+const NO_CHECK: &str = "V0703";
+
 /// Ends a search that has no end.
 const MEMORY_MAX: &str = "1G";
 

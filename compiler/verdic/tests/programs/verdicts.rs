@@ -1,7 +1,7 @@
 //! Programs without errors have the verdicts that they state, and their tests pass.
 
 use crate::common::{Folder, verdic};
-use crate::{check, elements, read};
+use crate::{NO_CHECK, check, elements, read};
 
 /// Programs of `tests/suite` that make a wrong claim on purpose: the exit code, and the claims that fail.
 const WRONG_CLAIMS: &[(&str, i32, &[&str])] = &[
@@ -22,6 +22,11 @@ const BUG_NOTE: &str = "This is a bug in verdic";
 pub(crate) fn assert_stated(path: &str, flags: &[&str]) {
     let ended = check(path, flags);
     let report = ended.json();
+
+    // Some files are only imported by others.
+    if elements(&report["diagnostics"]).iter().any(|one| one["code"] == NO_CHECK) {
+        return assert_well_typed(path);
+    }
 
     let mut failed = Vec::new();
     for row in elements(&report["checks"]) {

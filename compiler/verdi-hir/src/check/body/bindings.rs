@@ -91,6 +91,20 @@ impl BodyChecker<'_, '_> {
         self.report(report.note(note));
     }
 
+    /// Keeps a warning for a new variable that has the name of a field. It is given if nothing changes the field.
+    pub(super) fn suspect_hidden_field(&mut self, id: LocalId) {
+        let local = &self.locals[id];
+        let is_declared = matches!(self.info[id].origin, Origin::Declared { .. });
+        let Some(kind) = self.env.kind.filter(|_| is_declared && self.is_at_node()) else { return };
+        let Some((field, ..)) = self.checker.field_named(self.env.owner, kind, &local.name) else { return };
+
+        let message =
+            format!("this new variable hides the field `{}`, which nothing ever changes", local.name);
+        let warning = Diagnostic::warning(codes::V0614, local.span, message)
+            .note(format!("to change the field, write `{} := …` without `let` or `var`", local.name));
+        self.checker.used.if_unchanged.push(((self.env.owner, kind, field), warning));
+    }
+
     /// The warning about a variable that nothing reads. If it hides another name, that one was probably meant.
     pub(super) fn unused_variable(&self, id: LocalId) -> Diagnostic {
         let (local, info) = (&self.locals[id], &self.info[id]);

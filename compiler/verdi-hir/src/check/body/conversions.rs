@@ -4,7 +4,7 @@
 use super::BodyChecker;
 use super::foreign_words::operand;
 use crate::hir::{Expr, Ty};
-use crate::known::services::REPLY;
+use crate::known::services::{REPLY, TRANSACTION};
 use verdi_diagnostics::{Diagnostic, Span};
 
 impl BodyChecker<'_, '_> {
@@ -47,8 +47,8 @@ impl BodyChecker<'_, '_> {
         parts.first().is_some_and(|inner| inner == expected || self.wraps(inner, expected))
     }
 
-    /// Adds how to get at a value, if it is in a `Reply` or an `Option`. `span` is its source.
-    pub(super) fn with_unwrapping(&mut self, report: Diagnostic, ty: &Ty, span: Span) -> Diagnostic {
+    /// Adds how to get at a value, if it is in a `Reply` or an `Option`, or how to use a transaction. `span` is its source.
+    pub(crate) fn with_unwrapping(&mut self, report: Diagnostic, ty: &Ty, span: Span) -> Diagnostic {
         let ty = self.infer.resolve(ty);
         let text = self.checker.text_of(span);
         let Ty::Data(id, parts) = &ty else { return report };
@@ -62,6 +62,10 @@ impl BodyChecker<'_, '_> {
                 _ => ("the transaction may be aborted", "Ok(n)"),
             };
             report.note(format!("{why}: write `let {pattern} = {text} else {{ … }}` first"))
+        } else if declared.name == TRANSACTION {
+            report.note(format!(
+                "a transaction is an argument of the database's calls, as in `await Db.Commit({text})`"
+            ))
         } else if self.form(&ty) == "Option" {
             report.note(format!(
                 "it may be `None`: give a default with `{}.or(…)`, or write `let Some(x) = {text} else {{ … }}` first",

@@ -5,9 +5,13 @@
 //! decides what is written to the same variable does not count.
 
 use super::BodyChecker;
-use crate::hir::{Condition, Expr, ExprKind, LocalId, PlaceRoot, Stmt, StmtKind};
+use super::bindings::Origin;
+use crate::hir::{
+    Condition, Expr, ExprKind, FieldId, LocalId, Pattern, PatternKind, Place, PlaceRoot, Stmt, StmtKind, Ty,
+};
 use crate::visit::{TreeNode, preorder};
 use std::collections::BTreeMap;
+use verdi_core::{Op, Surface};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 
 /// The places of a body that matter for one variable.
@@ -54,18 +58,75 @@ impl BodyChecker<'_, '_> {
                 let from = around.map(|it| it.start).min().unwrap_or(write.end);
                 info.reads.iter().filter(counts).any(|read| read.start >= from)
             };
-            if let Some(write) = changes.writes.iter().find(|write| !is_read_after(**write)) {
-                self.report(warning(&self.locals[local].name, *write));
-                self.info[local].exempt = true;
-            }
+
+            // The last change of a counter or a flag often has no effect, and does no harm.
+            let is_copy = !matches!(self.locals[local].ty, Ty::Int | Ty::Bool)
+                && matches!(info.origin, Origin::Declared { original: Some(_), .. });
+            let dead = Vec::from_iter(changes.writes.iter().filter(|write| !is_read_after(**write)));
+            let name = &self.locals[local].name;
+            let (write, message) = match dead.first() {
+                Some(write) if is_copy || dead.len() == changes.writes.len() => {
+                    (**write, format!("nothing reads `{name}` after this change"))
+                }
+                _ if self.is_never_stored(body, local) => {
+                    (changes.writes[0], format!("this changes only the copy `{name}`, which is never stored"))
+                }
+                _ => continue,
+            };
+            self.report(Diagnostic::warning(codes::V0614, write, message).note(match is_copy {
+                true => COPY_NOTE,
+                false => {
+                    "remove the change, or use the variable. What outlasts a handler is declared with `state`"
+                }
+            }));
+            self.info[local].exempt = true;
         }
+    }
+
+    /// Whether a variable is a copy from a field that the body does not change, and only its parts are used.
+    fn is_never_stored(&self, body: &Expr, local: LocalId) -> bool {
+        let is_it = |expr: &Expr| matches!(expr.kind, ExprKind::Local(it) if it == local);
+        let mut original = None;
+        let mut changed = Vec::new();
+        let mut whole_uses = 0;
+        preorder(body, |node| match node {
+            TreeNode::Stmt(Stmt {
+                kind: StmtKind::Let(Pattern { kind: PatternKind::Bind(it), .. }, value),
+                ..
+            }) if *it == local => {
+                original = field_of(value);
+            }
+            TreeNode::Stmt(Stmt { kind: StmtKind::Assign(place, _), .. })
+                if place.root == PlaceRoot::Local(local) && place.path.is_empty() =>
+            {
+                whole_uses += 1;
+            }
+            TreeNode::Place(Place { root: PlaceRoot::Field(field), .. }) => changed.push(*field),
+            TreeNode::Expr(expr) => match &expr.kind {
+                ExprKind::Get(record, ..) if is_it(record) => whole_uses -= 1,
+                ExprKind::Op(op, operands) if is_test(*op) && is_it(&operands[0]) => whole_uses -= 1,
+                _ => whole_uses += i32::from(is_it(expr)),
+            },
+            _ => {}
+        });
+        whole_uses == 0 && self.is_at_node() && original.is_some_and(|field| !changed.contains(&field))
     }
 }
 
-fn warning(name: &str, write: Span) -> Diagnostic {
-    Diagnostic::warning(codes::V0614, write, format!("nothing reads `{name}` after this change")).note(
-        "a variable holds a copy. Change the original, as in `jobs[i].attempts += 1`, or store the variable afterwards",
-    )
+const COPY_NOTE: &str = "a variable holds a copy. Change the original, as in `jobs[i].attempts += 1`, or store the variable afterwards";
+
+/// The field that an expression is, or is a part of.
+fn field_of(expr: &Expr) -> Option<FieldId> {
+    match &expr.kind {
+        ExprKind::Field(field) => Some(*field),
+        ExprKind::Get(record, ..) => field_of(record),
+        ExprKind::Op(Op::ListIndex | Op::MapIndex | Op::MapGetOr, operands) => field_of(&operands[0]),
+        _ => None,
+    }
+}
+
+fn is_test(op: Op) -> bool {
+    matches!(op.info().surface, Surface::Method("len" | "is_empty" | "contains"))
 }
 
 fn written(stmt: &Stmt) -> Option<LocalId> {

@@ -134,6 +134,7 @@ impl BodyChecker<'_, '_> {
                 return None;
             }
             self.checker.refer_to_field(name.span, self.env.owner, kind, id);
+            self.checker.used.changed.insert((self.env.owner, kind, id));
             return Some(target(PlaceRoot::Field(id), ty, durability == Durability::Ghost));
         }
         if let (Context::Rule, Some(network)) = (self.env.context, self.env.network)
@@ -154,7 +155,10 @@ impl BodyChecker<'_, '_> {
         let before = self.checker.diagnostics.len();
         let expr = self.name(name, None);
         if let Some(report) = self.checker.diagnostics[before..].last_mut() {
-            if report.code == codes::V0201 && report.notes.is_empty() && !super::cond::is_capital(&name.text)
+            if report.code == codes::V0201
+                && report.fix.is_none()
+                && report.notes.is_empty()
+                && !super::cond::is_capital(&name.text)
             {
                 report.notes.push(format!(
                     "`:=` changes what is declared already. For a new name, write `let {0} = …`, or `var {0} = …` if \

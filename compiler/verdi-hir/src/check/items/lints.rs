@@ -50,6 +50,8 @@ impl Checker<'_> {
             return;
         }
         found.extend(self.unforwarded());
+        let suspects = self.used.if_unchanged.iter().filter(|(field, _)| !self.used.changed.contains(field));
+        found.extend(suspects.map(|(_, warning)| warning.clone()));
         found.extend(self.doubts_about_databases());
         // Warnings within an unused function are left out.
         let unused_fns = self.declared.fns.iter().filter(|def| !self.used.fns.contains(&def.id));

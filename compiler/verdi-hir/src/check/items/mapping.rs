@@ -205,7 +205,24 @@ impl NodeChecker<'_, '_> {
                 None => self.rule(rule, &mut mapped),
             }
         }
+        self.report_hidden_rules(&mapped);
         Some(mapped)
+    }
+
+    /// Warns of each rule of a server whose request an earlier rule matches in the same way.
+    fn report_hidden_rules(&mut self, mapped: &MappedKind) {
+        let text =
+            |piece: &Piece| if let Piece::Text(text) = piece { text.to_lowercase() } else { "{}".to_owned() };
+        let mut first: IndexMap<String, &LineRule> = IndexMap::new();
+        for rule in mapped.calls.iter().filter(|_| matches!(mapped.role, Role::Server(..))) {
+            let earlier = *first.entry(rule.line.iter().map(text).collect()).or_insert(rule);
+            if earlier.span != rule.span {
+                let warning = Diagnostic::warning(codes::V0604, rule.span, "this rule never matches")
+                    .also(earlier.span, "this one has the same pattern, and the first counts")
+                    .note(format!("a statement is one call: make `{}` in both places", earlier.name));
+                self.checker.report(warning);
+            }
+        }
     }
 
     fn role(&mut self, role: &ast::NodeRole) -> Option<Role> {

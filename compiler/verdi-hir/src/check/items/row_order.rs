@@ -48,7 +48,7 @@ fn warning(source: Span) -> Diagnostic {
 /// A kind of node that may call a database.
 pub(super) struct Client<'a> {
     pub(super) members: &'a Members,
-    kind: &'a Kind,
+    pub(super) kind: &'a Kind,
     pub(super) database: KindId,
 }
 
@@ -95,7 +95,7 @@ impl Client<'_> {
     }
 
     /// Whether some code, or a proc that it awaits, makes one of these calls.
-    fn makes(&self, code: &Expr, names: &[&str]) -> bool {
+    pub(super) fn makes(&self, code: &Expr, names: &[&str]) -> bool {
         let mut open = vec![code];
         let mut seen = BTreeSet::new();
         let mut found = false;

@@ -4,14 +4,14 @@ use super::index::List;
 use super::owner::Owner;
 use crate::check::Checker;
 use crate::hir::{
-    CtorRef, FnId, KindId, Members, NetworkId, ProcId, SystemId, TransformerId, Ty, TyParamId, TypeDef,
-    TypeId, Variant,
+    CtorRef, FieldId, FnId, KindId, Members, NetworkId, ProcId, SystemId, TransformerId, Ty, TyParamId,
+    TypeDef, TypeId, Variant,
 };
 use indexmap::IndexMap;
 use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::SmolStr;
 use verdi_core::{CtorRole, DataRole};
-use verdi_diagnostics::Span;
+use verdi_diagnostics::{Diagnostic, Span};
 use verdi_syntax::ast;
 
 /// The meaning of a capitalised name in an expression.
@@ -76,6 +76,10 @@ pub(crate) struct UsedNames {
     pub(crate) fns: FxHashSet<FnId>,
     pub(crate) procs: FxHashSet<(Owner, KindId, ProcId)>,
     pub(crate) fields: FxHashSet<(Owner, KindId, u32)>,
+    /// The fields that some code changes.
+    pub(crate) changed: FxHashSet<(Owner, KindId, FieldId)>,
+    /// Warnings that apply if no code changes a field.
+    pub(crate) if_unchanged: Vec<((Owner, KindId, FieldId), Diagnostic)>,
     pub(crate) params: FxHashSet<(Owner, u32)>,
     pub(crate) outputs: FxHashSet<(Owner, u32)>,
     pub(crate) started: FxHashSet<(Owner, u32)>,

@@ -380,7 +380,7 @@ impl BodyChecker<'_, '_> {
                     "a call needs a node of a known kind, but this is of type `{}`",
                     self.show(&other)
                 );
-                Diagnostic::error(codes::V0419, nodes.span, message)
+                self.with_unwrapping(Diagnostic::error(codes::V0419, nodes.span, message), &other, nodes.span)
             }
         };
         self.report(report);

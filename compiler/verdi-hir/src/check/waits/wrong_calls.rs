@@ -1,10 +1,10 @@
-//! The errors for a call that a node does not have, or that a database has in another form.
+//! The errors for a call that a node does not have, or that a service has in another form.
 
 use crate::check::body::BodyChecker;
 use crate::check::body::foreign_services::{STATEMENTS, command_note};
 use crate::check::resolve::suggest::{closest, listed};
 use crate::hir::{KindId, Ty, Variant};
-use crate::known::services::DATABASE;
+use crate::known::services::{CACHE, DATABASE};
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_syntax::ast;
@@ -41,7 +41,8 @@ impl BodyChecker<'_, '_> {
         }))
     }
 
-    /// The error for a call of a database that has a transaction too many, or lacks one.
+    /// The error for a call of a database that has a transaction too many or lacks one, or for one of a cache with
+    /// options.
     pub(super) fn wrong_twin(
         &self,
         node: &Ty,
@@ -49,8 +50,10 @@ impl BodyChecker<'_, '_> {
         (name, args): (&ast::Name, &[ast::Arg]),
     ) -> Option<Diagnostic> {
         let Ty::Kind(_, kind) = node else { return None };
-        if args.len() == request.fields.len() || self.service_of(*kind)? != DATABASE {
-            return None;
+        match self.service_of(*kind).filter(|_| args.len() != request.fields.len())?.as_str() {
+            CACHE => return (args.len() > request.fields.len()).then(|| set_with_options(name, args))?,
+            DATABASE => {}
+            _ => return None,
         }
 
         let text = &name.text;
@@ -71,4 +74,19 @@ impl BodyChecker<'_, '_> {
             None
         }
     }
+}
+
+/// The error for the options of Redis's `SET`. Without them, the model would do less than the program.
+fn set_with_options(name: &ast::Name, args: &[ast::Arg]) -> Option<Diagnostic> {
+    let report = Diagnostic::error(codes::V0303, name.span, format!("`{}` has no options", name.text));
+    let is_conditional =
+        |arg: &ast::Arg| arg.label.as_ref().is_some_and(|it| it.text.eq_ignore_ascii_case("nx"));
+    let note = match name.text.as_str() {
+        "Set" if !args.iter().any(is_conditional) => "with a time to live, write `SetFor(key, value, 30s)`",
+        "Set" | "SetIfAbsent" => {
+            "`NX` is `SetIfAbsent(key, value)`, or `SetIfAbsentFor(key, value, 30s)` with a time to live"
+        }
+        _ => return None,
+    };
+    Some(report.note(note))
 }

@@ -13,7 +13,7 @@ pub(super) struct HistoryFlags {
         requires = "machine",
         conflicts_with_all = [
             "check", "system", "under", "bounds", "clocks", "depth", "worlds_max", "simulate", "swarm", "hosts", "disk", "checkpoint", "resume",
-            "ladder", "replay", "print", "coverage", "chart", "out", "junit", "sarif"
+            "ladder", "replay", "print", "coverage", "chart", "out", "junit", "sarif", "deny_warnings"
         ],
         hide = true
     )]

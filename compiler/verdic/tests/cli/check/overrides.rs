@@ -77,7 +77,7 @@ fn a_check_keeps_its_domains_and_bounds_with_another_system() {
         .json();
     let row = &report["checks"][0];
     assert_eq!(row["system"], "seq_num(Printing)");
-    assert_eq!(row["summary"], "holds within input <= 1, duplicate <= 1, domain");
+    assert_eq!(row["summary"], "holds within input <= 1, duplicate <= 1, domain Print.pages = [3]");
     assert_eq!(follow(row["again"].as_str().unwrap()).code, 0);
 }
 
@@ -139,7 +139,7 @@ fn saved_runs_remember_their_system() {
 fn the_ladder_names_bounds_and_suggests_transformers_that_pass() {
     let model = Model::new(ONE_JOB);
     let ladder = model.expect(0, "check --ladder").out;
-    assert_has(&ladder, "once: holds within input <= 1, domain under sync, async");
+    assert_has(&ladder, "once: holds within input <= 1, domain Print.pages = [3] under sync, async");
 
     let commands: Vec<&str> = ladder.lines().filter_map(|line| line.strip_prefix("  try: ")).collect();
     let [against_drops, against_duplicates] = commands[..] else { panic!("{ladder}") };

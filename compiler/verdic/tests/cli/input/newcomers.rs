@@ -14,7 +14,7 @@ system Lockers {
     on call Hold(days: int): int { days }
   }
   node Locker {
-    state free: int = 1
+    state free: int = limit - 2
     state queue: List<int> = [1, 0]
     state parcels: List<Parcel> = [Parcel(1)]
     state owners: Map<int, int> = map[1: 0]
@@ -105,6 +105,9 @@ fn the_offered_fixes_of_statements_give_the_right_verdict() {
         "free := free // 2",
         "free := free // limit",
         "for n in 1..2 { free := 2 - n }",
+        "choose n in 0..1; free := 1 - n",
+        "free := 3; for _ in 1..limit { free -= 1 }",
+        "if 1 > free // 2 {\nfree := 0\n}",
     ] {
         assert_fixed(&in_handler(statements), 1);
     }
@@ -141,6 +144,7 @@ fn the_advice_for_copies_leads_to_the_original() {
     for (wrong, advice) in [
         ("for parcel in parcels { parcel.weight := 0 }", "change `parcels[i].weight`"),
         ("let parcel = parcels[0]; parcel.weight := 0", "write `parcels[0].weight`"),
+        ("var parcel = parcels[0]; parcel.weight := 0; free := parcel.weight + 1", "never stored"),
         ("if parcels.first() is Some(parcel) { parcel.weight := 0 }", "where it is stored"),
         ("for parcel in parcels { var parcel = parcel; parcel.weight -= 1 }", "nothing reads `parcel`"),
         (
@@ -186,6 +190,19 @@ fn the_advice_for_foreign_ideas_can_be_followed() {
         ("defer Office.Hold(0)", "on each path", "free := await Office.Hold(0)"),
         ("free := Date.now()", "`clocks`", "free := 0"),
         ("await Promise.all([Office.Find, Office.Hold(1)])", "`spawn`", found),
+        ("let free = 0; await Office.Hold(free)", "which nothing ever changes", "free := 0"),
+        ("await Redis.Set(\"n\", 1, ttl: 30s)", "SetFor", "await Redis.SetFor(\"n\", 1, 30s); free := 0"),
+        ("let t = await Db.Begin; await t.Read(\"free\")", "an argument of the database's calls", read),
+        (
+            "let t = await Db.Begin; if !await Db.Write(t, \"n\", 0) { await Db.Rollback(t) }",
+            "never committed",
+            read,
+        ),
+        (
+            "let t = await Db.Begin; if free > 0 { await Db.Write(t, \"n\", 0); return }; await Db.Commit(t)",
+            "never committed",
+            read,
+        ),
         ("let free = 0", "write `free := …`", "free := 0"),
         (
             "if owners.get(1) is Some(limit) { free := 0 }",
@@ -242,6 +259,10 @@ fn what_only_looks_like_a_mistake_gets_no_warning() {
         "free := queue[1] // the second\nfree := free // free",
         "await Redis.Set(\"{\\\"n\\\": 1} {nothing}\", 1); free := 0",
         "for n in 0..1 { free := n }",
+        "var left = 1; if left > 0 { left -= 1; free := left }; left += 1",
+        "var parcel = parcels[0]; parcel.weight := 0; parcels[0] := parcel; free := 0",
+        "if exists n in queue: free > 0 ==> n == 0 { free := 0 }",
+        "let t = await Db.Begin; if !await Db.Write(t, \"n\", 0) { return }; await Db.Commit(t); free := 0",
         "let t = await Db.Begin; await Db.Write(t, \"free\", 0); await Db.Rollback(t); free := 0",
     ] {
         assert_violated(&in_handler(statements));

@@ -148,7 +148,7 @@ fn memory_arguments_and_outputs_that_nothing_shows_confirm_nothing() {
         property: "invariant safe: Peer.total < 5",
         ..model
     };
-    argument.assert(3, &["no pattern compares an argument of `Peer.Ask`"]);
+    argument.assert(3, &["one of the arguments of `Peer.Ask` is in no pattern"]);
 
     let app = "output Done; on start { await Peer.Ask; output Done }";
     let output = Model { app, property: "invariant safe: trace.is_empty()", ..model };
@@ -252,7 +252,7 @@ fn a_played_answer_shows_no_argument() {
         peer_rules: r#"call Ask = "POST /ask" { total = "200 {total}" }"#,
         ..ASKING
     };
-    model.assert(3, &["no pattern compares an argument of `Peer.Ask`"]);
+    model.assert(3, &["one of the arguments of `Peer.Ask` is in no pattern"]);
 }
 
 #[test]

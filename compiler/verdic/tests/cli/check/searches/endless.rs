@@ -3,7 +3,7 @@
 use crate::{Ended, Folder, verdic};
 
 const PILES: &str = "each pile stood for any number of copies";
-const RENUMBERED: &str = "its values were renumbered";
+const RENUMBERED: &str = "which keeps rising";
 const UNCONFIRMED: &str = "no run was found that tests the code";
 
 /// Beats pile up. The gifts are a pile too, so abstract worlds have a seventh one.
@@ -33,7 +33,7 @@ system Beacon {
 fn check(text: &str, flags: &[&str]) -> Ended {
     let folder = Folder::new();
     let path = folder.file("a.verdi", text);
-    verdic(&[&["check", &path, "--workers", "1", "--memory", "1G"], flags].concat())
+    verdic(&[&["check", &path, "--workers", "1", "--memory", "1G", "--verbose"], flags].concat())
 }
 
 fn beacon(clauses: &str) -> Ended {
@@ -47,7 +47,7 @@ fn claims_that_need_exact_worlds_stay_inconclusive() {
         assert_eq!(ended.code, 3, "{}{}", ended.out, ended.err);
         assert!(ended.says("exhaustive modest") && ended.says(PILES), "{}", ended.out);
         assert!(
-            ended.says(&format!("inconclusive {claim}")) && ended.says("needs exact worlds"),
+            ended.says(&format!("inconclusive {claim}")) && ended.says("cannot be checked while"),
             "{}",
             ended.out
         );
@@ -176,8 +176,8 @@ check "it" Spin { under timed; clocks(late: 0s) }
 fn reports_do_not_depend_on_the_number_of_workers() {
     for (name, note) in [("retries", PILES), ("leases", RENUMBERED)] {
         let path = format!("tests/suite/endless/{name}.verdi");
-        let [one, two] =
-            ["1", "2"].map(|workers| verdic(&["check", &path, "--memory", "1G", "--workers", workers]));
+        let [one, two] = ["1", "2"]
+            .map(|workers| verdic(&["check", &path, "--memory", "1G", "--verbose", "--workers", workers]));
         assert!(one.code == 0 && one.says(note), "{}{}", one.out, one.err);
         assert_eq!(one.out, two.out);
     }

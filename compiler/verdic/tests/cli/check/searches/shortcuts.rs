@@ -49,7 +49,7 @@ fn a_fault_that_needs_another_order_of_the_nodes_is_found() {
          }
          check \"cells\" Cells { under async; symmetric Cell; holds divides }",
     );
-    let report = verdic(&["check", &file]);
+    let report = verdic(&["check", &file, "--verbose"]);
     let words = report.out.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(report.code == 1 && words.contains("violated no_fault"), "{}", report.out);
     assert!(

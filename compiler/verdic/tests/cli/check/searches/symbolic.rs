@@ -5,7 +5,7 @@ use crate::{Ended, Folder, counter, verdic};
 const TOGETHER: &str = "were explored together";
 
 fn leases(check: &str, more: &[&str]) -> Ended {
-    verdic(&[&["check", "tests/suite/large/leases.verdi", "--check", check], more].concat())
+    verdic(&[&["check", "tests/suite/large/leases.verdi", "--check", check, "--verbose"], more].concat())
 }
 
 /// The verdicts and counts of a report.

@@ -33,7 +33,7 @@ fn program(members: usize, inputs: usize) -> String {
 
 /// The report, and for each property its verdict, its counts and the length of its run.
 fn check(file: &str, more: &[&str]) -> (String, Vec<String>) {
-    let args = [&["check", file, "--symbolic", "off"], more].concat();
+    let args = [&["check", file, "--symbolic", "off", "--verbose"], more].concat();
     let (text, json) = (verdic(&args), verdic(&[&args[..], &["--json"]].concat()).json());
     assert_eq!(text.code, 0, "{}{}", text.out, text.err);
     let result = |row: &serde_json::Value| {
@@ -132,7 +132,7 @@ fn more_than_twenty_nodes_are_swapped_and_counted() {
     }
     check \"many\" Lamps { under async; holds any }";
     let folder = Folder::new();
-    let report = verdic(&["check", &folder.file("lamps.verdi", text), "--symbolic", "off"]).out;
+    let report = verdic(&["check", &folder.file("lamps.verdi", text), "--symbolic", "off", "--verbose"]).out;
     assert!(report.contains("16,777,216 worlds") && report.contains("swapping"), "{report}");
 }
 

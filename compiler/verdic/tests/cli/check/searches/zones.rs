@@ -56,7 +56,8 @@ fn zones_decide_long_durations_with_any_number_of_workers() {
 
 #[test]
 fn a_report_counts_zones_and_has_no_depth() {
-    let ended = check(PING, "clocks(tick: 1ms, delay: 1500ms); holds trusts", &["--zones", "only"]);
+    let ended =
+        check(PING, "clocks(tick: 1ms, delay: 1500ms); holds trusts", &["--zones", "only", "--verbose"]);
     assert_eq!(ended.code, 1, "{}", ended.out);
     assert!(ended.says(" zones ") && !ended.says("depth"), "{}", ended.out);
     assert!(ended.says("may not be the shortest") && ended.says("--zones only"), "{}", ended.out);
