@@ -12,7 +12,7 @@ use crate::session::Session;
 use crate::trace::Layer;
 use std::sync::Arc;
 use verdi_core::reduce::{PacketUse, packet_uses};
-use verdi_core::{Expect, Property, PropertyId, PropertyKind};
+use verdi_core::{Property, PropertyId, PropertyKind};
 use verdi_explore::{Answer, Coverage};
 use verdi_interp::Interp;
 use verdi_machine::{Machine, Milestone, Milestones, Model};
@@ -87,10 +87,6 @@ pub(crate) fn row(session: &Session, result: &SearchResult, id: PropertyId, laye
         let time_stops = matches!(standstill, time::standstill::Standstill::After(_));
         return Row { reason, time_stops, trace, ..Row::new(property, Verdict::Inconclusive, false) };
     }
-    if found_nothing && !property.kind.is_live() && has_unexpected_error(result) {
-        let reason = Some("some runs end early in a runtime error: see `no_fault`".to_owned());
-        return Row { reason, ..Row::new(property, Verdict::Inconclusive, false) };
-    }
     let doubt = result.forgetful.as_ref().and_then(|forgetful| time::doubt(forgetful.program(), outcome));
     let reason = doubt.filter(|_| verdict == Verdict::Inconclusive).or(reason);
     let trace = match &outcome.answers[id.as_u32() as usize] {
@@ -105,13 +101,6 @@ pub(crate) fn row(session: &Session, result: &SearchResult, id: PropertyId, laye
     let searched_within = result.searched_within.get(&id).cloned().unwrap_or_default();
     let reason = reason.map(|reason| with_progress(reason, property, &searched_within));
     Row { reason, trace, searched_within, ..Row::new(property, verdict, expected) }
-}
-
-/// Whether runs have ended in a runtime error that the check does not claim.
-fn has_unexpected_error(result: &SearchResult) -> bool {
-    let mut properties = result.machine.program().properties.values();
-    matches!(&result.outcome.coverage, Coverage::Complete(limits) if limits.error.is_some())
-        && properties.any(|it| (it.kind, it.expect) == (PropertyKind::NoFault, Expect::Holds))
 }
 
 /// Whether the constraint is false in every initial world.

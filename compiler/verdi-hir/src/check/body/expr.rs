@@ -130,7 +130,7 @@ impl BodyChecker<'_, '_> {
         match c {
             ast::Condition::Expr(e) => {
                 let (expr, ghost) = self.tracking_ghost(|b| b.cond(e));
-                self.expect(&expr, &Ty::Bool, format_args!("a condition"));
+                self.expect_condition(&expr, None, format_args!("a condition"));
                 self.ghost_control = self.ghost_control.or(ghost);
                 Condition::Expr(Box::new(expr))
             }

@@ -205,7 +205,9 @@ impl NodeChecker<'_, '_> {
                 None => self.rule(rule, &mut mapped),
             }
         }
-        self.report_hidden_rules(&mapped);
+        if !self.checker.has_errors() {
+            self.report_hidden_rules(&mapped);
+        }
         Some(mapped)
     }
 

@@ -243,7 +243,11 @@ fn the_advice_for_foreign_ideas_can_be_followed() {
         ("List<int> = [1, 0]", "chan int", "a channel is a field"),
         ("List<int> = [1, 0]", "Mutex = []", "await until !locked"),
         ("under async", "under async; fair Open", "fair already"),
-        ("Locker.free != 0", "Db.table.is_empty()", "it has `rows`, `sequence` and `session_locks`\n"),
+        (
+            "Locker.free != 0",
+            "Db.table.is_empty()",
+            "it has `rows`, `sequence`, `session_locks` and `index`\n",
+        ),
     ] {
         assert_advised(&right.replace(own, foreign), advice, &right);
     }
