@@ -180,7 +180,7 @@ pub fn lower_check(
     }
     lowering.core.lenient_services = lowering.lenient_services(&|_| false);
 
-    lowering.finish_clocks(check.span);
+    lowering.finish_clocks(check.span, true);
     match &check.from {
         Some(from) => lowering.match_beginning(check, from, &inputs),
         None => lowering.define_start(),

@@ -26,6 +26,11 @@ pub(super) fn begin(
 ) -> Result<Note, Vec<Diagnostic>> {
     let refusal = |message: &str| Diagnostic::error(codes::V0525, from.span, message);
     let test = session.program.test_of(from).ok_or_else(|| vec![refusal("there is no such test")])?;
+    if let Some(start) = test.steps.iter().find(|step| matches!(step.kind, hir::TestStepKind::Start)) {
+        let error = refusal("a check cannot begin after a test that chooses its initial world");
+        return Err(vec![error.also(start.span, "remove this step")]);
+    }
+
     let test = hir::Test { network: options.network.or(test.network), ..test.clone() };
     let run = |tickets: Tickets| {
         let lowered = lower_with_tick(session, &test, tickets, options.clocks.tick)?;

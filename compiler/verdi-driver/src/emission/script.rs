@@ -69,7 +69,9 @@ pub fn of_test(session: &Session, test: &hir::Test) -> Result<String, Error> {
         .into());
     };
     // Between deployed nodes, answers that nobody waits for stay in flight. The script goes as far as the steps are possible there.
-    deployed.steps.retain(|step| !matches!(step.kind, lower::StepKind::Expect(_)));
+    deployed
+        .steps
+        .retain(|step| !matches!(step.kind, lower::StepKind::Expect(_) | lower::StepKind::Claim { .. }));
     let program = deployed.program.clone();
     let (_, trace) = play(session, deployed, Layer::All);
     // The first step is the start, which is a choice only if nodes choose how to begin.

@@ -111,7 +111,8 @@ fn never_gives(program: &Program, check: &Check, input: u32) -> bool {
             matches!(given.body.kind, ExprKind::Make(ctor, _) if ctor.tag() != input)
         }
         TestStepKind::Rule { args, .. } => args.iter().all(|it| it.body.ty != Ty::Invocation),
-        TestStepKind::Expect(_) | TestStepKind::Packet { .. } | TestStepKind::Timeout { .. } => true,
+        TestStepKind::Expect(_) | TestStepKind::Claim { .. } | TestStepKind::Start => true,
+        TestStepKind::Packet { .. } | TestStepKind::Timeout { .. } => true,
     };
     let mut steps = check.from.iter().filter_map(|from| program.test_of(from)).flat_map(|test| &test.steps);
     (check.leaves_out(input) || check.domains.iter().any(|it| it.input == input && is_empty(it)))

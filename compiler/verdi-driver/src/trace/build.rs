@@ -8,7 +8,7 @@ use super::names::{Followed, Names};
 use super::printer::{ValuePrinter, fault_text, has_several_callers};
 use super::requests::Requests;
 use super::{Act, Change, Event, Fate, Layer, Packet, Step, Trace, inner, itf};
-use verdi_core::{Field, FieldRole, HIDDEN, Program, Shorthand, Span, TransformedSystem, TyId};
+use verdi_core::{Field, FieldRole, HIDDEN, Program, Shorthand, Span, TransformedSystem, TyId, Value};
 use verdi_machine::{
     Choice, Effect, Event as MachineEvent, Fault, Machine, NodeEvent, PacketMove, Source, World,
 };
@@ -122,6 +122,21 @@ impl<'a> Builder<'a> {
     /// The threads and handles of the last world, if handlers can wait.
     pub(crate) fn names(&self) -> Option<&Names<'a>> {
         if let Wording::Named(names) = &self.wording { Some(names) } else { None }
+    }
+
+    /// The steps so far.
+    pub(crate) fn choices(&self) -> &[Choice] {
+        &self.choices
+    }
+
+    /// The packet in flight that a next step draws, if it draws one.
+    pub(crate) fn drawn_packet(&self, choice: &Choice) -> Option<&Packet> {
+        self.flight.find(choice.packets(self.program).next()?)
+    }
+
+    /// A message in the words of the trace.
+    pub(crate) fn message(&self, body: &Value) -> String {
+        self.printer().message(body)
     }
 
     fn printer(&self) -> ValuePrinter<'_> {
@@ -254,7 +269,7 @@ impl<'a> Builder<'a> {
     }
 
     /// What follows a step in its line: the wait that it ends, and what it chose.
-    fn choosing(&self, choice: &Choice) -> String {
+    pub(crate) fn choosing(&self, choice: &Choice) -> String {
         if self.program.start == Some(choice.rule) {
             return calls::first_values(self.machine, choice);
         }

@@ -288,6 +288,8 @@ pub struct TestStep {
     pub kind: TestStepKind,
     /// What its handler chooses first.
     pub choosing: Vec<Code>,
+    /// `choosing alternative(n)`: which of the firings that match it is taken, from 0 for the oldest.
+    pub alternative: Option<usize>,
 }
 
 /// See [`TestStep`]. All code reads the world as properties do.
@@ -295,6 +297,15 @@ pub struct TestStep {
 pub enum TestStepKind {
     /// A `bool` that must hold.
     Expect(Code),
+    /// `expect p` or `expect !p`, where `p` is the name of some invariants or monitors, or `deadlock_free`.
+    Claim {
+        /// The properties of that name.
+        properties: Vec<PropertyRef>,
+        /// Whether all of them must hold, or not all.
+        holds: bool,
+    },
+    /// `start`: what the nodes choose in the initial world.
+    Start,
     /// An input at a node.
     Input {
         /// The input, of type [`Ty::Input`].

@@ -255,13 +255,12 @@ impl<'a> Lowering<'a> {
     }
 
     /// Finds the step of time, once all code of the check or test at `span` is lowered. Without `clocks`, reports that one is read.
-    pub(super) fn finish_clocks(&mut self, span: Span) {
+    pub(super) fn finish_clocks(&mut self, span: Span, is_check: bool) {
         let Some(clause) = self.time.clause else {
             let end = Span { start: span.end.saturating_sub(1), end: span.end.saturating_sub(1), ..span };
             let error = self
                 .missing_clocks()
                 .map(|error| error.also(Span { end: span.start + 4, ..span }, "this has no `clocks`"));
-            let is_check = !self.core.properties.is_empty();
             return self.diagnostics.extend(error.map(|error| match is_check {
                 true => error.fix("add `clocks` to the check", end, "  clocks\n"),
                 false => error.note("write `clocks` in the first line of a test"),
@@ -297,10 +296,8 @@ impl<'a> Lowering<'a> {
         (clocks.step, clocks.longest) = (step, limits.map(|(us, _)| us.saturating_abs()).max().unwrap_or(0));
         clocks.longest = clocks.longest.saturating_mul(self.time.factor.max(1));
         clocks.needs_all_instants = clocks.needs_all_instants.take().or(obstacle);
-        if self.core.properties.is_empty() {
-            // A test begins with clocks that agree.
-            clocks.skew = 0;
-        } else if let Some(rule) = clocks.slip
+        if is_check
+            && let Some(rule) = clocks.slip
             && self.core.bounds_on(rule).next().is_none()
         {
             if let Some(partial) = self.core.bounds.iter().find(|bound| bound.rule == rule) {

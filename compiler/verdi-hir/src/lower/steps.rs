@@ -1,10 +1,12 @@
 //! Steps of tests and scripts. Each selects one firing of a rule.
 
 use super::Lowering;
+use super::claims::CheckDetails;
 use super::function::FunctionBuilder;
 use super::inputs::Inputs;
-use crate::hir::{self, Code, ExprKind, TestStep, TestStepKind, Ty};
-use verdi_core::{self as core, FuncId, Op, Operand, RuleId, Rvalue, Span, Value};
+use crate::hir::{self, Code, ExprKind, PropertyRef, TestStep, TestStepKind, Ty};
+use rustc_hash::FxHashMap;
+use verdi_core::{self as core, Expect, FuncId, Op, Operand, PropertyId, RuleId, Rvalue, Span, Value};
 use verdi_diagnostics::{Diagnostic, codes};
 
 /// A test in Core.
@@ -25,6 +27,8 @@ pub struct Step {
     pub kind: StepKind,
     /// World functions without parameters: what its handler chooses first.
     pub choosing: Vec<FuncId>,
+    /// See [`TestStep::alternative`].
+    pub alternative: Option<usize>,
 }
 
 /// The kinds of steps.
@@ -32,6 +36,15 @@ pub struct Step {
 pub enum StepKind {
     /// A World function `() -> bool` that must return `true`.
     Expect(FuncId),
+    /// An expectation about properties of the program.
+    Claim {
+        /// The properties.
+        properties: Vec<PropertyId>,
+        /// Whether all of them must hold, or not all.
+        holds: bool,
+    },
+    /// The firing of [`core::Program::start`].
+    Start,
     /// The one firing of a rule that `select` accepts.
     Fire {
         /// The rule.
@@ -50,10 +63,19 @@ impl<'a> Lowering<'a> {
         span: Span,
     ) -> Result<LoweredTest, Vec<Diagnostic>> {
         self.define_surroundings(network, &[]);
+        self.has_liveness = steps.iter().any(|step| self.expects_settled(step));
         let inputs = self.step_inputs(steps);
         self.define_kinds(&inputs);
-        let steps = steps.iter().filter_map(|step| self.step(step)).collect();
-        self.finish_clocks(span);
+
+        let mut claimed: FxHashMap<&PropertyRef, PropertyId> = FxHashMap::default();
+        let steps: Vec<Step> = steps.iter().filter_map(|step| self.step(step, &mut claimed)).collect();
+        self.finish_clocks(span, false);
+
+        // The clocks agree at first, unless the test sets them.
+        let has_start: bool = steps.iter().any(|step| matches!(step.kind, StepKind::Start));
+        if let Some(clocks) = self.core.clocks.as_mut().filter(|_| !has_start) {
+            clocks.skew = 0;
+        }
         self.define_start();
         Ok(LoweredTest { program: self.finish()?, steps })
     }
@@ -81,10 +103,35 @@ impl<'a> Lowering<'a> {
         Inputs::new(bodies, callers)
     }
 
-    fn step(&mut self, step: &'a TestStep) -> Option<Step> {
+    /// Whether a step expects an invariant with `settled`, whose truth depends on the fairness of handlers.
+    fn expects_settled(&self, step: &TestStep) -> bool {
+        let TestStepKind::Claim { properties, .. } = &step.kind else { return false };
+        properties.iter().any(|property| {
+            matches!(property, PropertyRef::Property(at)
+                if matches!(self.members().properties[*at as usize].kind, hir::PropertyKind::Settled { .. }))
+        })
+    }
+
+    /// `claimed` has the properties that earlier steps have added to the program.
+    fn step(
+        &mut self,
+        step: &'a TestStep,
+        claimed: &mut FxHashMap<&'a PropertyRef, PropertyId>,
+    ) -> Option<Step> {
         let span = step.span;
         let kind = match &step.kind {
             TestStepKind::Expect(code) => StepKind::Expect(self.world_test("expect", code, &code.body)),
+            TestStepKind::Claim { properties, holds } => {
+                let ids = properties.iter().map(|property| {
+                    *claimed.entry(property).or_insert_with(|| {
+                        let id: PropertyId = self.core.properties.next_key();
+                        self.property(property, Expect::Holds, span, &mut CheckDetails::default());
+                        id
+                    })
+                });
+                StepKind::Claim { properties: ids.collect(), holds: *holds }
+            }
+            TestStepKind::Start => StepKind::Start,
             TestStepKind::Input { input, at, from } => {
                 let rule = self.step_rule(span, "input")?;
                 let binder = [self.binder(rule, span, &Ty::Node)?, self.binder(rule, span, &Ty::Invocation)?];
@@ -125,11 +172,12 @@ impl<'a> Lowering<'a> {
                 StepKind::Fire { rule, select }
             }
         };
+
         let choosing = step.choosing.iter().map(|code| {
             let ty = self.ty(&code.body.ty);
             self.add_function("choosing", core::Context::World, code, Some(ty))
         });
-        Some(Step { span, kind, choosing: choosing.collect() })
+        Some(Step { span, kind, choosing: choosing.collect(), alternative: step.alternative })
     }
 
     fn step_rule(&mut self, span: Span, name: &str) -> Option<RuleId> {

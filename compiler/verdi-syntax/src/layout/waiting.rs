@@ -36,7 +36,7 @@ impl Layout<'_> {
             Tok::KwAnswer => last == Some(Tok::PacketRule) && next.tok == Tok::UpperName,
             Tok::KwChoosing => {
                 self.top() == BracketKind::Block(BlockKind::Steps)
-                    && last.is_some_and(ends_operand)
+                    && last.is_some_and(|last| ends_operand(last) || last == Tok::RuleName)
                     && is_operand
             }
             _ => false,

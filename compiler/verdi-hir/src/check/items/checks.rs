@@ -375,7 +375,7 @@ impl<'a> Checker<'a> {
 
     /// The properties that a claim names; reports if there are none. In a transformed system both the transformer and
     /// the subject may have declared one of that name.
-    fn property_refs(&mut self, scope: &CheckScope, name: &ast::Name) -> Vec<PropertyRef> {
+    pub(super) fn property_refs(&mut self, scope: &CheckScope, name: &ast::Name) -> Vec<PropertyRef> {
         self.offer_properties(name, scope.system);
         match name.text.as_str() {
             verdi_core::PropertyKind::NO_FAULT => return vec![PropertyRef::NoFault],

@@ -10,7 +10,8 @@ use crate::check::resolve::owner::Owner;
 use crate::check::resolve::scope::{ModuleScope, OwnerScope, TypeName};
 use crate::check::resolve::suggest::{did_you_mean, listed};
 use crate::hir::{
-    Clocks, Code, CtorRef, ExprKind, NetworkId, Program, Rule, Subject, Test, TestStep, TestStepKind, Ty,
+    Clocks, Code, CtorRef, ExprKind, NetworkId, Program, PropertyKind, Rule, Subject, Test, TestStep,
+    TestStepKind, Ty, declared_name,
 };
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, Span, codes};
@@ -94,9 +95,9 @@ impl<'a> Checker<'a> {
         }
         let kind = match &step.kind {
             ast::TestStepKind::Error | ast::TestStepKind::Clocks(_) => return None,
-            ast::TestStepKind::Expect(e) => {
+            ast::TestStepKind::Expect(e) => self.claim_step(scope, e).unwrap_or_else(|| {
                 TestStepKind::Expect(self.const_code(scope.world(), e, &Ty::Bool, "an expectation"))
-            }
+            }),
             ast::TestStepKind::Input { input, at, from } => {
                 self.input_step(scope, step.span, input, at, from.as_ref())?
             }
@@ -106,8 +107,40 @@ impl<'a> Checker<'a> {
             ast::TestStepKind::Timeout { timer, at } => self.timeout_step(scope, step.span, timer, at)?,
             ast::TestStepKind::Rule { rule, args } => self.rule_step(scope, rule, args)?,
         };
-        let choosing = step.choosing.iter().map(|e| self.chosen(scope, e)).collect();
-        Some(TestStep { span: step.span, kind, choosing })
+
+        let alternative: Option<usize> = step.choosing.last().and_then(|e| self.as_alternative(e));
+        let values: &[ast::Expr] = &step.choosing[..step.choosing.len() - usize::from(alternative.is_some())];
+        let choosing = values.iter().map(|e| self.chosen(scope, e)).collect();
+        Some(TestStep { span: step.span, kind, choosing, alternative })
+    }
+
+    /// An expectation that is only the name of a property of worlds, or its negation.
+    fn claim_step(&mut self, scope: &CheckScope, e: &ast::Expr) -> Option<TestStepKind> {
+        let (operand, holds): (&ast::Expr, bool) = match &e.kind {
+            ast::ExprKind::Unary(ast::UnaryOp::Not, operand) => (operand, false),
+            _ => (e, true),
+        };
+        let ast::ExprKind::Name(name) = &operand.kind else { return None };
+
+        let members = self.members(scope.owner())?;
+        let invariants = members.properties.iter().filter(|property| {
+            matches!(property.kind, PropertyKind::Invariant { .. } | PropertyKind::Settled { .. })
+        });
+        let mut names = invariants.map(|it| &it.name).chain(members.monitors.iter().map(|it| &it.name));
+        let is_property: bool = name.text == verdi_core::PropertyKind::DEADLOCK_FREE
+            || names.any(|known| declared_name(known) == name.text);
+        is_property.then(|| TestStepKind::Claim { properties: self.property_refs(scope, name), holds })
+    }
+
+    /// The position that `alternative(n)` stands for, unless the program has a function of that name.
+    fn as_alternative(&self, e: &ast::Expr) -> Option<usize> {
+        let ast::ExprKind::Call(callee, args) = &e.kind else { return None };
+        let (ast::ExprKind::Name(name), [arg]) = (&callee.kind, args.as_slice()) else { return None };
+        let ast::ExprKind::Int(number) = arg.value.kind else { return None };
+
+        let is_built_in: bool =
+            name.text == "alternative" && self.program.fns.values().all(|it| it.name != name.text);
+        usize::try_from(number).ok().filter(|_| is_built_in)?.checked_sub(1)
     }
 
     /// A value of any type that reads the world, as after `choosing`.
@@ -260,6 +293,10 @@ impl<'a> Checker<'a> {
         name: &ast::Name,
         args: &[ast::Expr],
     ) -> Option<TestStepKind> {
+        if name.text == "start" && args.is_empty() && self.rule_of(scope, "start").is_none() {
+            return Some(TestStepKind::Start);
+        }
+
         let rule = self.rule_named(scope, name, &[])?;
         if rule.binders.len() != args.len() || rule.binders.iter().any(|(_, ty)| *ty == Ty::Invocation) {
             let message = format!("the rule `{}` cannot be written this way", name.text);
