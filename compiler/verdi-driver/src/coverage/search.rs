@@ -47,14 +47,18 @@ pub(crate) fn record_checks(
         search_options.worlds_max = search_options.worlds_max.or(worlds_max);
         search_options.background.extend(implicit_no_fault(&program, check));
         search_options.budget.until = time.map(|time| Instant::now() + time);
+        // A check that was stopped gets some counts, as does one that is out of time.
+        if search_options.budget.is_interrupted() {
+            search_options.budget.interrupt = Arc::default();
+            search_options.budget.until = Some(Instant::now() + GRACE);
+        }
 
         let mut progress = |stats: &Stats| {
             reporter.progress(&format!("{}: coverage", check.title), stats);
             Go::On
         };
         let search = || record(Arc::clone(&program), &search_options, &mut progress);
-        let budget = &search_options.budget;
-        let explored = if budget.is_interrupted() { None } else { budget.spend(search).ok() };
+        let explored = search_options.budget.spend(search).ok();
 
         let explored = match &explored {
             Some((counts, true)) => Exploration::Whole(counts),
