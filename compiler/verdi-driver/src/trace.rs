@@ -35,7 +35,7 @@ pub use build::{Builder, trace_of};
 pub(crate) use calls::{Part, has_internals, part_of_call};
 pub use choice::{choice_args, choice_from, rule_name};
 pub(crate) use choice::{choosing, describe, list};
-pub(crate) use describe::shorten;
+pub(crate) use describe::{notice_text, passing_text, shorten};
 pub use itf::{trace_itf, value_to_itf};
 pub(crate) use json::{ending_json, packet_json, shown_steps_json};
 pub use json::{steps_json, view_json};

@@ -224,8 +224,9 @@ impl Chart<'_> {
             Event::Input { at, body, .. } => rows.push(self.mark(*at, symbols.input, body, Paint::Name)),
             Event::Deliver(packet) => rows.push(self.arrow(packet, End::Arrives)),
             Event::Timeout { at, timer } => {
-                let noticed = step.noticed.map(|_| &step.rule);
-                let label = noticed.or(step.thread.as_ref()).filter(|_| timer.is_empty()).unwrap_or(timer);
+                let noticed = step.noticed.map(|node| crate::trace::notice_text(self.trace.node(node)));
+                let label =
+                    noticed.as_ref().or(step.thread.as_ref()).filter(|_| timer.is_empty()).unwrap_or(timer);
                 rows.push(self.mark(*at, symbols.timeout, label, Paint::Doubt))
             }
             Event::Crash { at } => rows.push(self.mark(*at, symbols.crash, &step.rule, Paint::Bad)),

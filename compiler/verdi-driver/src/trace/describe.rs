@@ -17,6 +17,22 @@ pub(crate) fn shorten(text: &str, columns: usize, ascii: bool) -> String {
     }
 }
 
+/// What a watcher does in a step of `down`.
+pub(crate) fn notice_text(crashed: &str) -> String {
+    format!("notices that {crashed} has crashed")
+}
+
+/// A tick or a leap. A slip has the name of its node, and how far that clock advances.
+pub(crate) fn passing_text(passes_us: i64, slip: Option<(&str, i64)>) -> String {
+    let time = Micros::exact(passes_us).to_string();
+    let is_one = time.trim_end_matches(char::is_alphabetic) == "1";
+    match slip {
+        None => format!("{time} {}", if is_one { "passes" } else { "pass" }),
+        Some((node, 0)) => format!("slip: {node} loses {time}"),
+        Some((node, _)) => format!("slip: {node} gains {time}"),
+    }
+}
+
 impl Trace {
     /// For an infinite run: how it continues after the last step.
     pub fn continuation(&self) -> Option<String> {
@@ -55,11 +71,6 @@ impl Trace {
         self.handles.iter().map(|(name, value)| format!("{name} is {value}")).collect()
     }
 
-    /// The thread that a step resumes, or the node whose crash it notices.
-    fn subject_of<'t>(&'t self, step: &'t Step) -> Option<&'t str> {
-        step.noticed.map(|node| self.node(node)).or(step.thread.as_deref())
-    }
-
     fn firing(&self, step: &Step) -> String {
         let rule = &step.rule;
         match &step.event {
@@ -69,9 +80,10 @@ impl Trace {
                 format!("{rule} {body} at {}{from}", self.node(*at))
             }
             Event::Deliver(packet) => format!("{rule} {}", self.packet(packet)),
-            Event::Timeout { at, timer } if timer.is_empty() => match self.subject_of(step) {
-                Some(subject) => format!("{rule} {subject} at {}", self.node(*at)),
-                None => format!("{rule} {}", self.node(*at)),
+            Event::Timeout { at, timer } if timer.is_empty() => match (step.noticed, &step.thread) {
+                (Some(crashed), _) => format!("{} {}", self.node(*at), notice_text(self.node(crashed))),
+                (None, Some(thread)) => format!("{rule} {thread} at {}", self.node(*at)),
+                (None, None) => format!("{rule} {}", self.node(*at)),
             },
             Event::Timeout { at, timer } => match self.thread_name(step) {
                 Some(thread) => format!("{rule} {timer} for {thread} at {}", self.node(*at)),
@@ -88,13 +100,7 @@ impl Trace {
     /// The headline of a tick or slip.
     fn passing_time(&self, step: &Step) -> Option<String> {
         let moment = step.moment.as_ref().filter(|moment| moment.passes > 0)?;
-        let time = Micros::exact(moment.passes).to_string();
-        let is_one = time.trim_end_matches(char::is_alphabetic) == "1";
-        Some(match moment.slip {
-            None => format!("{time} {}", if is_one { "passes" } else { "pass" }),
-            Some((node, 0)) => format!("slip: {} loses {time}", self.node(node)),
-            Some((node, _)) => format!("slip: {} gains {time}", self.node(node)),
-        })
+        Some(passing_text(moment.passes, moment.slip.map(|(node, advance)| (self.node(node), advance))))
     }
 
     /// What the clocks say after a step that sets them or lets time pass, and how late its timer is.
