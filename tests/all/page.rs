@@ -2,3 +2,4 @@
 
 mod saved;
 mod server;
+mod written_tests;

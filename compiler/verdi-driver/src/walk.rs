@@ -20,6 +20,7 @@ mod world;
 
 pub use growth::growth;
 pub use opening::{Opening, opening, path_of_row, run_of_row};
+pub use test_text::Expectation;
 
 use crate::Error;
 use crate::check::prepare::{Prepared, lowering_options, prepare};

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use verdi_driver::fs::FileSystem;
 use verdi_driver::session::Overrides;
-use verdi_driver::walk::{ImpossibleStep, Opening, growth};
+use verdi_driver::walk::{ImpossibleStep, Opening, Path, Walkable, growth};
 
 /// Answers the page's questions about a program.
 pub struct Api {
@@ -35,6 +35,11 @@ impl Api {
         jobs::run(&version.session, Kind::named(kind)?, &version.title(check)?, Arc::default(), on_progress)
     }
 
+    /// The number of the program's current version.
+    pub fn version(&self) -> u64 {
+        self.program.version().number
+    }
+
     /// The answer to a question; `None` if there is no such question.
     ///
     /// # Errors
@@ -48,6 +53,7 @@ impl Api {
             steps.collect::<Option<_>>().context("`path` must be a list of numbers")
         };
         let version = self.program.version();
+        self.jobs.forget_unless_of(&version);
         let model = || version.model(&variant_from(&question)?);
         Ok(Some(match name {
             "program" => version.json(),
@@ -70,7 +76,7 @@ impl Api {
             }
             "chart" => json!({ "text": model()?.chart(&path()?)? }),
             "itf" => json!({ "text": format!("{:#}\n", model()?.itf(&path()?)?) }),
-            "test" => json!({ "text": model()?.test(&path()?, question["property"].as_str())? }),
+            "test" => test_json(&*model()?, &path()?, question.get("property"))?,
             "growth" => growth(&*model()?),
             "start" => {
                 let kind = Kind::named(question["kind"].as_str().unwrap_or_default())?;
@@ -86,6 +92,19 @@ impl Api {
             _ => return Ok(None),
         }))
     }
+}
+
+/// A test that expects a property, or nothing if that is `null`. Without one, the model selects it.
+fn test_json(model: &Walkable, path: &Path, property: Option<&Json>) -> anyhow::Result<Json> {
+    let (text, property): (String, Option<String>) = match property.map(Json::as_str) {
+        Some(name) => (model.test(path, name)?, name.map(str::to_owned)),
+        None => model.first_test(path)?,
+    };
+
+    let expectations = model.expectations(path)?.into_iter();
+    let expectations: Json =
+        expectations.map(|it| json!({ "property": it.property, "holds": it.holds })).collect();
+    Ok(json!({ "text": text, "property": property, "expectations": expectations }))
 }
 
 /// Why a question cannot be answered: the `message` for people, and for a path with an impossible step, the

@@ -3,6 +3,7 @@
 
 use crate::BUG;
 use crate::program::{Version, run_json};
+use crate::proofs::proofs_with_texts;
 use anyhow::{Context, bail};
 use serde_json::{Value as Json, json};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -13,7 +14,7 @@ use verdi_driver::commands::{check_all, ladder_all};
 use verdi_driver::internal::on_large_stack;
 use verdi_driver::options::CheckOptions;
 use verdi_driver::prove::{ProofReport, ProveOptions, proofs_exit, prove_all};
-use verdi_driver::render::{count_json, ladder_json, proofs_json, report_json};
+use verdi_driver::render::{count_json, ladder_json, report_json};
 use verdi_driver::report::Exit;
 use verdi_driver::report::Ladder;
 use verdi_driver::walk::run_of_row;
@@ -45,6 +46,8 @@ pub(crate) struct Jobs(Mutex<Job>);
 
 #[derive(Default)]
 struct Job {
+    /// The number of the version of the program that it is about.
+    version: u64,
     /// What the page is told.
     state: Arc<Mutex<Json>>,
     stop: Arc<AtomicBool>,
@@ -56,7 +59,7 @@ impl Jobs {
         let title = version.title(check)?;
         let mut job = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         job.stop.store(true, Ordering::Relaxed);
-        *job = Job::default();
+        *job = Job { version: version.number, ..Job::default() };
         let about =
             json!({ "kind": format!("{kind:?}").to_lowercase(), "check": check, "version": version.number });
         set(&job.state, &about, "progress", Json::Null);
@@ -72,6 +75,14 @@ impl Jobs {
         };
         let spawned = std::thread::Builder::new().spawn(work);
         spawned.map(drop).context("cannot start a thread")
+    }
+
+    /// Ends and forgets a job for an earlier version, whose results would say nothing about this one.
+    pub(crate) fn forget_unless_of(&self, version: &Version) {
+        let mut job = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if job.version < version.number {
+            std::mem::take(&mut *job).stop.store(true, Ordering::Relaxed);
+        }
     }
 
     /// The state of the last job: `progress`, `result` or `error`; `null` if there was none.
@@ -149,7 +160,7 @@ fn find(
             let system = session.program.system_of(&check.subject);
             let system = system.map(|system| session.program.systems[system].name.to_string());
             let reports = prove_all(session, &ProveOptions { system, ..ProveOptions::default() }, reporter)?;
-            Ok(proofs_json(&session.files, &reports, proofs_exit(&reports)))
+            Ok(proofs_with_texts(&session.files, &reports, proofs_exit(&reports)))
         }
     }
 }
@@ -196,7 +207,7 @@ impl Reporter for Follower<'_> {
     }
 
     fn blamed(&mut self, files: &Files, report: &ProofReport) {
-        (self.on_progress)(proofs_json(files, std::slice::from_ref(report), Exit::Inconclusive));
+        (self.on_progress)(proofs_with_texts(files, std::slice::from_ref(report), Exit::Inconclusive));
     }
 
     fn advise(&mut self, text: &str) {

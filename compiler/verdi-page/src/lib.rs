@@ -4,8 +4,8 @@
 //! so building `verdic` needs no npm.
 //!
 //! The server keeps nothing about its clients: a request names a check and a path through its worlds. It reads the
-//! program again when its files change. It listens on the loopback interface only, and refuses the requests of pages
-//! from other origins (`guard`).
+//! program again when its files change, and each answer says which server and version it is from. It listens
+//! on the loopback interface only, and refuses the requests of pages from other origins (`guard`).
 //!
 //! The playground has no server: it calls [`Api`] in the browser.
 
@@ -14,6 +14,7 @@ mod api;
 mod guard;
 mod jobs;
 mod program;
+mod proofs;
 #[cfg(not(target_family = "wasm"))]
 mod routes;
 mod saved;

@@ -135,18 +135,20 @@ pub(crate) fn index_from(number: &Json) -> Option<usize> {
     number.as_u64()?.try_into().ok()
 }
 
-/// Reads the fields `check`, `under` and `bounds` of a question. The last two are optional.
+/// Reads the fields `check`, `under`, `bounds` and `clocks` of a question. Only the first is required.
 pub(crate) fn variant_from(question: &Json) -> anyhow::Result<Variant> {
     let check = index_from(&question["check"]).context("`check` must be a number")?;
     let bounds = question["bounds"].as_array().into_iter().flatten().map(|bound| {
         bound.as_str().context("`bounds` must be a list of strings")?.parse().map_err(anyhow::Error::msg)
     });
     let under = question["under"].as_str().map(str::to_owned);
-    Ok(Variant { check, under, bounds: bounds.collect::<anyhow::Result<_>>()?, clocks: None })
+    let clocks = question["clocks"].as_str().map(str::parse).transpose().map_err(anyhow::Error::msg)?;
+    Ok(Variant { check, under, bounds: bounds.collect::<anyhow::Result<_>>()?, clocks })
 }
 
 /// A run in the form in which questions name it.
-pub fn run_json(Variant { check, under, bounds, .. }: &Variant, path: &[usize]) -> Json {
+pub fn run_json(Variant { check, under, bounds, clocks }: &Variant, path: &[usize]) -> Json {
     let bounds: Vec<String> = bounds.iter().map(ToString::to_string).collect();
-    json!({ "check": check, "under": under, "bounds": bounds, "path": path })
+    let clocks: Option<String> = clocks.map(|it| it.to_string());
+    json!({ "check": check, "under": under, "bounds": bounds, "clocks": clocks, "path": path })
 }

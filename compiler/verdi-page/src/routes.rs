@@ -7,7 +7,8 @@ use hyper::body::{Bytes, Incoming};
 use hyper::header::{self, HeaderValue};
 use hyper::{Method, Request, Response, StatusCode};
 use std::net::SocketAddr;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
+use std::time::SystemTime;
 use verdi_driver::internal::on_large_stack;
 
 /// The most bytes of a request.
@@ -18,6 +19,10 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; c
                       img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
 const JSON: &str = "application/json; charset=utf-8";
+
+/// Tells this process from others that have served the same address, so that their pages reload.
+static SERVER: LazyLock<u64> =
+    LazyLock::new(|| SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_micros() as u64);
 
 type Reply = Response<Full<Bytes>>;
 
@@ -40,20 +45,28 @@ pub(crate) async fn respond(request: Request<Incoming>, api: Arc<Api>, address: 
 }
 
 /// Answers a question on another thread, because that can take seconds. If it cannot be answered, the
-/// reason is plain text, unless the client `accepts_json`.
+/// reason is plain text, unless the client `accepts_json`. Headers name the server, and the version of the
+/// program once the answer is known.
 async fn answer(api: Arc<Api>, name: String, body: Incoming, accepts_json: bool) -> Reply {
     let question = match Limited::new(body, BODY_MAX).collect().await {
         Ok(body) => body.to_bytes(),
         Err(reason) => return error(StatusCode::BAD_REQUEST, reason.to_string()),
     };
-    let work = move || on_large_stack(|| api.answer(&name, &String::from_utf8_lossy(&question)));
-    match tokio::task::spawn_blocking(work).await.ok().flatten() {
-        Some(Ok(Some(value))) => reply(JSON, value.to_string()),
-        Some(Ok(None)) => missing(),
-        Some(Err(reason)) if accepts_json => json_error(&reason),
-        Some(Err(reason)) => error(StatusCode::BAD_REQUEST, format!("{reason:#}")),
-        None => error(StatusCode::INTERNAL_SERVER_ERROR, BUG),
-    }
+    let work =
+        move || on_large_stack(|| (api.answer(&name, &String::from_utf8_lossy(&question)), api.version()));
+    let Some((answer, version)) = tokio::task::spawn_blocking(work).await.ok().flatten() else {
+        return error(StatusCode::INTERNAL_SERVER_ERROR, BUG);
+    };
+
+    let mut response: Reply = match answer {
+        Ok(Some(value)) => reply(JSON, value.to_string()),
+        Ok(None) => missing(),
+        Err(reason) if accepts_json => json_error(&reason),
+        Err(reason) => error(StatusCode::BAD_REQUEST, format!("{reason:#}")),
+    };
+    response.headers_mut().insert("verdi-server", HeaderValue::from(*SERVER));
+    response.headers_mut().insert("verdi-version", HeaderValue::from(version));
+    response
 }
 
 fn reply(content_type: &'static str, content: impl Into<Bytes>) -> Reply {

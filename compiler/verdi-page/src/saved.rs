@@ -82,7 +82,6 @@ fn answers(
     Ok(json!({
         "program": program_json(session, 1, has_handler),
         "run": run_json(variant, path),
-        "clocks": variant.clocks.map(|clocks| clocks.to_string()),
         "view": view,
         "moments": model.moments(path)?,
         "formulas": formulas,

@@ -36,34 +36,20 @@ fn walk(model: &Walkable, mut seed: u64, length: usize) -> Vec<usize> {
     path
 }
 
-/// A test that is written has passed, so it only has to be written. Where a message has a part without a pattern, such
-/// as a node, a test may not be able to say which packet it means.
+/// A test that is written has passed, so it only has to be written.
 #[test]
 fn walks_can_be_written_as_tests() {
-    let (mut written, mut refused) = (0, Vec::new());
-    for path in examples() {
+    for path in verdi_tests::shard(examples()) {
         let session = Arc::new(Session::load(&Disk, std::slice::from_ref(&path)));
         for check in 0..session.checks().count().min(3) {
             let model = Walkable::new(Arc::clone(&session), check).expect("it is right");
-            let steps = walk(&model, check as u64 + 7, 9);
-            let view = model.view(&steps).expect("every step was possible");
-            let property = view["properties"][0]["name"].as_str();
+            let steps = walk(&model, check as u64 + 7, 12);
 
-            // A claim about settled worlds or histories has no `expect`.
-            let written_test = model.test(&steps, property).or_else(|error| match error.to_string() {
-                text if text.starts_with("a test cannot expect") => model.test(&steps, None),
-                _ => Err(error),
-            });
-            match written_test {
-                Ok(text) => {
-                    written += 1;
-                    assert!(text.starts_with("test ") && text.matches("\n  ").count() > steps.len().min(1));
-                }
-                Err(error) => refused.push(format!("{} {check}: {error:#}", path.display())),
-            }
+            let written = model.first_test(&steps);
+            let (text, _) = written.unwrap_or_else(|error| panic!("{} {check}: {error:#}", path.display()));
+            assert!(text.starts_with("test ") && text.matches("\n  ").count() >= steps.len(), "{text}");
         }
     }
-    assert!(written > 8 * refused.len(), "{written} written, but not\n{}", refused.join("\n"));
 }
 
 #[test]
@@ -216,6 +202,24 @@ fn a_mistake_in_an_expression_is_explained() {
     for text in ["", "1 +", "(", "1 + true", "self", "await Switch[0].Flip", "{ Switch[0].lit := true }"] {
         assert!(error(text).contains("message"), "{text}");
     }
+}
+
+#[test]
+fn a_claim_about_settled_worlds_has_the_parts_that_decide_it() {
+    let text = "system Late {
+      node A { state n: int = 0; on start { yield; n := 1 } }
+      invariant done: settled ==> A.n == 2
+    }
+    check \"late\" Late { under async; holds done; deadlock free }";
+    let session = Arc::new(Session::load(&Memory::new().with("a.verdi", text), &["a.verdi".into()]));
+    let model = Walkable::new(session, 0).expect("it is right");
+    let worlds = |name: &str| model.evaluate_expression(&[0], name).expect("it is possible")["worlds"].take();
+
+    let done: Value = worlds("done");
+    assert_eq!(outline(&done[0], 0), "settled ==> A.n == 2 = true\n  settled = false\n");
+    let expected = "settled ==> A.n == 2 = false\n  settled = true\n  A.n == 2 = false\n    A.n = 1\n";
+    assert_eq!(outline(&done[1], 0), expected);
+    assert_eq!(outline(&worlds("deadlock_free")[0], 0), "deadlock_free = true\n");
 }
 
 #[test]

@@ -46,7 +46,7 @@ fn the_run_has_the_clocks_of_the_command_line() {
     let options = CheckOptions { clocks: Some("tick=1s".parse().unwrap()), ..CheckOptions::default() };
     let data = data_of(&saved(text, &options).unwrap()).unwrap();
     assert_eq!(data["view"]["steps"][0]["at_ms"], 1000.0);
-    assert_eq!(data["clocks"], "tick=1s");
+    assert_eq!(data["run"]["clocks"], "tick=1s");
 }
 
 #[test]

@@ -4,7 +4,7 @@
 //! or `fault`, and its `parts`. It may have `bindings`, the values of the variables that it adds, and `more`, the
 //! number of cases that are not listed.
 
-use super::formula::{Cases, Child, Part, split};
+use super::formula::{Cases, Child, Part, settled_words, split};
 use super::{Path, Walkable};
 use crate::Session;
 use crate::check::prepare::prepare;
@@ -36,11 +36,30 @@ impl Walkable {
     /// There is no such property, or a step is not possible.
     pub fn evaluate_property(&self, path: &Path, name: &str) -> anyhow::Result<Json> {
         let code = self.code_of(name).with_context(|| format!("there is no formula `{name}`"))?;
-        self.evaluate(path, code, &self.session)
+        let mut evaluation: Json = self.evaluate(path, code, &self.session)?;
+        if settled_words(code, &self.session.files).is_empty() {
+            return Ok(evaluation);
+        }
+
+        let mut claimed = self.machine.program().properties.iter();
+        let Some((id, property)) = claimed.find(|(_, property)| property.name == name) else {
+            return Ok(mistake(&format!(
+                "`{name}` is about settled worlds, and this check does not claim it"
+            )));
+        };
+        let run = self.follow(path)?;
+        let if_unsettled: bool = property.kind.is_invariant();
+        for (steps, whole) in evaluation["worlds"].as_array_mut().into_iter().flatten().enumerate() {
+            if !whole.is_null() && whole["value"] != if_unsettled.to_string() {
+                let truth: Option<bool> = self.truth_after(id, &run, steps);
+                *whole = truth.map(|it| with_settled(whole.take(), it, it != if_unsettled)).into();
+            }
+        }
+        Ok(evaluation)
     }
 
-    /// Evaluates an expression along a path. It can read all that a property can. If it has a mistake, the result is
-    /// `{ "error": { "message", "notes" } }`.
+    /// Evaluates an expression along a path. It can read all that a property can, or be the name of a property. If
+    /// it has a mistake, the result is `{ "error": { "message", "notes" } }`.
     ///
     /// # Errors
     /// A step is not possible.
@@ -50,17 +69,33 @@ impl Walkable {
         let file = files.add("expression", format!("{PREFIX}{text}"));
         let (steps, diagnostics) = verdi_syntax::parse_steps(file, files.text(file));
         if let Some(error) = first_error(&diagnostics) {
-            return Ok(error);
+            return Ok(self.evaluate_name(path, text.trim())?.unwrap_or(error));
         }
         let expr = match steps.as_slice() {
             [TestStep { kind: TestStepKind::Expect(expr), choosing, .. }] if choosing.is_empty() => expr,
-            _ => return Ok(json!({ "error": { "message": "expected a single expression", "notes": [] } })),
+            _ => return Ok(mistake("expected a single expression")),
         };
         let check = &self.check;
         let network = self.lowering.network.or(check.network);
         let (code, diagnostics) =
             verdi_hir::check_expression(program, &check.subject, network, (expr, files.text(file)));
-        first_error(&diagnostics).map_or_else(|| self.evaluate(path, &code, &session), Ok)
+        match first_error(&diagnostics) {
+            Some(error) => Ok(self.evaluate_name(path, text.trim())?.unwrap_or(error)),
+            None => self.evaluate(path, &code, &session),
+        }
+    }
+
+    /// Evaluates the property of this name, if there is one. One without a formula has no parts.
+    fn evaluate_name(&self, path: &Path, name: &str) -> anyhow::Result<Option<Json>> {
+        if self.code_of(name).is_some() {
+            return self.evaluate_property(path, name).map(Some);
+        }
+
+        let run = self.follow(path)?;
+        let properties: Vec<Json> = self.properties(&run, &self.claims_after(&run.choices));
+        let truth = properties.iter().find(|it| it["name"] == name).and_then(|it| it["truth"].as_array());
+        let part = |truth: &Json| truth.as_bool().map(|it| leaf(name, it));
+        Ok(truth.map(|all| json!({ "worlds": all.iter().map(part).collect::<Vec<_>>() })))
     }
 
     /// The source of an invariant or `reaches` claim.
@@ -68,16 +103,22 @@ impl Walkable {
         Some(self.session.files.slice(self.code_of(name)?.body.span)).filter(|source| !source.is_empty())
     }
 
-    fn code_of(&self, name: &str) -> Option<&Code> {
+    /// The code of an invariant or `reaches` claim. It has `true` for the word `settled`.
+    pub(super) fn code_of(&self, name: &str) -> Option<&Code> {
         let program = &self.session.program;
         let claimed = self.check.claims.iter().find_map(|claim| match &claim.kind {
-            ClaimKind::Reaches(known, code) if known == name => Some(code),
+            ClaimKind::Reaches(known, code) | ClaimKind::ReachesSettled(known, code) if known == name => {
+                Some(code)
+            }
             _ => None,
         });
         let system = program.system_of(&self.check.subject);
         let properties = system.into_iter().flat_map(|system| &program.systems[system].members.properties);
         let declared = properties.filter(|property| property.name == name).find_map(|property| {
-            let PropertyKind::Invariant { code, .. } = &property.kind else { return None };
+            let (PropertyKind::Invariant { code, .. } | PropertyKind::Settled { code, .. }) = &property.kind
+            else {
+                return None;
+            };
             Some(code)
         });
         claimed.or(declared)
@@ -87,7 +128,7 @@ impl Walkable {
     /// have more than those of the check, such as a history for `trace`, but the same steps are possible.
     fn evaluate(&self, path: &Path, code: &Code, session: &Session) -> anyhow::Result<Json> {
         let files = &session.files;
-        let (whole, probes) = split(code);
+        let (whole, probes) = split(code, files);
         // An expression may tell nodes apart.
         let check = hir::Check { symmetric: Vec::new(), ..self.check.clone() };
         let lowered = match prepare(session, &check, &lower::Options { probes, ..self.lowering.clone() }) {
@@ -105,6 +146,26 @@ impl Walkable {
         });
         Ok(json!({ "worlds": values.collect::<Vec<_>>() }))
     }
+}
+
+/// A condition without parts.
+fn leaf(text: &str, truth: bool) -> Json {
+    json!({ "text": text, "value": truth.to_string(), "parts": [] })
+}
+
+/// A claim whose `truth` depends on whether the world is settled. `whole` was evaluated as if it were.
+fn with_settled(mut whole: Json, truth: bool, is_settled: bool) -> Json {
+    let others = whole["parts"].as_array().filter(|_| is_settled).into_iter().flatten().cloned();
+    let parts: Json = std::iter::once(leaf("settled", is_settled)).chain(others).collect();
+    if !is_settled {
+        whole = leaf(whole["text"].as_str().unwrap_or_default(), truth);
+    }
+    whole["parts"] = parts;
+    whole
+}
+
+fn mistake(message: &str) -> Json {
+    json!({ "error": { "message": message, "notes": [] } })
 }
 
 fn first_error(diagnostics: &[Diagnostic]) -> Option<Json> {

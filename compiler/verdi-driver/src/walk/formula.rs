@@ -7,9 +7,9 @@
 //! itself, in `verdi-page/web/src/saved/`.
 
 use verdi_core::ColdSort;
-use verdi_diagnostics::Span;
+use verdi_diagnostics::{Files, Span};
 use verdi_hir::hir::{Clauses, Code, Expr, ExprKind, LocalId, Ty};
-use verdi_hir::visit::Visitor;
+use verdi_hir::visit::{TreeNode, Visitor, preorder};
 
 /// An expression in a formula.
 pub(super) struct Part {
@@ -41,14 +41,29 @@ pub(super) struct Cases {
     pub(super) body: Part,
 }
 
+/// The places of the word `settled` in a claim. Its code has `true` there.
+pub(super) fn settled_words(code: &Code, files: &Files) -> Vec<Span> {
+    let mut words: Vec<Span> = Vec::new();
+    preorder(&code.body, |node| {
+        if let TreeNode::Expr(Expr { span, kind: ExprKind::Bool(true), .. }) = node
+            && files.slice(*span) == "settled"
+        {
+            words.push(*span);
+        }
+    });
+    words
+}
+
 /// Splits code without parameters. Returns the part that is the whole, and the probes of all parts.
-pub(super) fn split(code: &Code) -> (Part, Vec<Code>) {
-    let mut splitter = Splitter { code, probes: Vec::new() };
+pub(super) fn split(code: &Code, files: &Files) -> (Part, Vec<Code>) {
+    let mut splitter = Splitter { code, settled: settled_words(code, files), probes: Vec::new() };
     (splitter.part(&code.body, &[]), splitter.probes)
 }
 
 struct Splitter<'c> {
     code: &'c Code,
+    /// See [`settled_words`].
+    settled: Vec<Span>,
     probes: Vec<Code>,
 }
 
@@ -92,7 +107,8 @@ impl Splitter<'_> {
     }
 
     /// The operands that tell a reader something. One that has no text of its own was made by the type checker, and
-    /// stands for its own operands. So does each `&&` of a chain but the last.
+    /// stands for its own operands. So does each `&&` of a chain but the last, and one with `settled`, whose
+    /// value no probe knows.
     fn operands<'e>(
         &mut self,
         parent: &Expr,
@@ -104,9 +120,13 @@ impl Splitter<'_> {
         operands.cold_sort_by_key(|operand| operand.span.start);
         let mut children = Vec::new();
         for operand in operands {
+            let Span { start, end, .. } = operand.span;
+            let has_settled: bool = self.settled.iter().any(|word| start <= word.start && word.end <= end);
             match (&parent.kind, &operand.kind) {
                 (ExprKind::And(..), ExprKind::And(..)) => children.extend(self.children(operand, scope)),
-                _ if operand.span == parent.span => children.extend(self.children(operand, scope)),
+                _ if operand.span == parent.span || has_settled => {
+                    children.extend(self.children(operand, scope))
+                }
                 _ => children.push(Child::Operand(self.part(operand, scope))),
             }
         }

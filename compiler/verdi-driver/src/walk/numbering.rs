@@ -17,11 +17,15 @@ const NUMBER_MAX: u64 = (1 << 53) - 1;
 /// The most settings of the clocks that are listed.
 const SETTINGS_MAX: usize = 10_000;
 
+/// Whether the first clocks can be set in too many ways to list them.
+pub(super) fn has_many_starts(machine: &Machine) -> bool {
+    offsets_per_clock(machine).saturating_pow(machine.offset_count().saturating_sub(1) as u32) > SETTINGS_MAX
+}
+
 /// The steps that the page offers. If the clocks can be set in too many ways, it offers only the first start.
 pub(super) fn listed(machine: &Machine, world: &World) -> Choices {
-    let settings = offsets_per_clock(machine).saturating_pow(machine.offset_count().saturating_sub(1) as u32);
     match machine.program().start {
-        Some(rule) if settings > SETTINGS_MAX && !machine.has_started(world) => {
+        Some(rule) if has_many_starts(machine) && !machine.has_started(world) => {
             let enabled = machine.enabled_like(world, &Choice { rule, args: Vec::new() });
             Choices { enabled, ..Choices::default() }
         }

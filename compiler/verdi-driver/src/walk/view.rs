@@ -3,16 +3,17 @@
 use super::refinement::ClaimAt;
 use super::rounds::{marked_steps, with_rounds};
 use super::state_ids::{reads_json, with_state_ids};
-use super::step_text::step_text;
+use super::step_text::{origin_text, shown_step};
 use super::world::world_json;
 use super::{Followed, Path, Walkable};
 use crate::check::evidence::explain_run;
 use crate::check::verdict::bound_text;
 use crate::render::svg;
 use crate::trace::{
-    Builder, Fate, Layer, Names, ThreadChange, Trace, ending_json, has_internals, shown_steps_json,
-    steps_json, trace_itf, trace_of,
+    Builder, Fate, Layer, Names, ThreadChange, Trace, ending_json, has_internals, rule_name,
+    shown_steps_json, steps_json, trace_itf, trace_of,
 };
+use rustc_hash::FxHashMap;
 use serde_json::{Value as Json, json};
 use verdi_core::{Program, PropertyId, PropertyKind, Value};
 use verdi_diagnostics::render::Style;
@@ -32,7 +33,7 @@ impl Walkable {
         let claims = self.claims_after(&run.choices);
         let world = self.world_after(&run, path.len(), builder.names());
         let last = run.last_world().filter(|_| self.logged.is_none());
-        let possible = last.map(|world| self.possible(world, &claims, builder.names()));
+        let possible = last.map(|world| self.possible(world, &claims, &builder));
         let trace = builder.finish(Layer::All);
         let endings = json!(self.endings(&run));
         let marked = marked_steps(&endings[0], program.uncounted_steps());
@@ -40,8 +41,6 @@ impl Walkable {
             let inner = trace_of(&self.machine, &run.choices, Layer::Inner);
             inner.view.map(|view| with_rounds(with_state_ids(steps_json(&view), &view), &view, &marked))
         });
-        let mut properties = self.properties(&run);
-        properties.extend(claims.iter().map(ClaimAt::property));
         Ok(json!({
             "path": path,
             "uncounted": program.uncounted_steps(),
@@ -55,7 +54,7 @@ impl Walkable {
             "endings": endings,
             "world": world,
             "subjects": claims.iter().map(ClaimAt::world).collect::<Vec<_>>(),
-            "properties": properties,
+            "properties": self.properties(&run, &claims),
             "possible": possible,
         }))
     }
@@ -120,7 +119,8 @@ impl Walkable {
                 trace.steps.get(at + 1).is_some_and(|next| step.is_answered_by(next)).into();
             for (json, change) in json["changes"].as_array_mut().into_iter().flatten().zip(&step.changes) {
                 let is_internal = change.path.starts_with('_') && change.node.is_some_and(is_service);
-                json["is_held"] = (is_internal && !change.adds_or_removes()).into();
+                let is_of_handle: bool = change.path.contains('[') && !change.adds_or_removes();
+                json["is_held"] = (is_internal && is_of_handle).into();
             }
             json["choosing"] = step.choosing.clone().into();
             let told = |change: &ThreadChange| {
@@ -147,7 +147,7 @@ impl Walkable {
         start.map(|step| trace.changes(step)).unwrap_or_default()
     }
 
-    fn claims_after<'a>(&'a self, choices: &'a [Choice]) -> Vec<ClaimAt<'a>> {
+    pub(super) fn claims_after<'a>(&'a self, choices: &'a [Choice]) -> Vec<ClaimAt<'a>> {
         self.claims.iter().map(|claim| claim.at(&self.machine, choices)).collect()
     }
 
@@ -178,7 +178,8 @@ impl Walkable {
         self.truth(id, world)
     }
 
-    fn properties(&self, run: &Followed) -> Vec<Json> {
+    /// The properties that have a value in some world of a run, and then its `claims` of refinement.
+    pub(super) fn properties(&self, run: &Followed, claims: &[ClaimAt<'_>]) -> Vec<Json> {
         let properties = self.machine.program().properties.iter().filter_map(|(id, property)| {
             let truth: Vec<_> = (0..run.worlds.len()).map(|steps| self.truth_after(id, run, steps)).collect();
             truth.iter().any(Option::is_some).then(|| {
@@ -191,7 +192,7 @@ impl Walkable {
                 })
             })
         });
-        properties.collect()
+        properties.chain(claims.iter().map(ClaimAt::property)).collect()
     }
 
     /// Why a property is violated after some steps of a run, if it is.
@@ -214,14 +215,17 @@ impl Walkable {
     }
 
     /// The possible steps. For each, whether it changes anything, and which properties it makes false or reaches.
-    fn possible(&self, world: &World, claims: &[ClaimAt<'_>], names: Option<&Names<'_>>) -> Json {
+    /// Steps that have the same text get the `origin` of their packets.
+    fn possible(&self, world: &World, claims: &[ClaimAt<'_>], run: &Builder<'_>) -> Json {
         let program = self.machine.program();
         let choices = super::numbering::listed(&self.machine, world);
-        let steps: Vec<Json> = choices
-            .enabled
-            .iter()
-            .map(|choice| {
-                let rule = &program.network.rules[choice.rule];
+        let texts: Vec<String> =
+            choices.enabled.iter().map(|it| shown_step(&self.machine, run, it)).collect();
+        let mut counts: FxHashMap<&str, usize> = FxHashMap::default();
+        texts.iter().for_each(|text| *counts.entry(text).or_default() += 1);
+
+        let steps: Vec<Json> = (choices.enabled.iter().zip(&texts))
+            .map(|(choice, text)| {
                 let (mut breaks, mut reaches) = (Vec::new(), Vec::new());
                 let mut outcome = "changes";
                 match self.machine.fire(world, choice) {
@@ -247,9 +251,10 @@ impl Walkable {
                     Fired::Fault(_) => outcome = "fault",
                 }
                 json!({
-                    "rule": rule.name.as_str(),
-                    "text": step_text(program, choice),
-                    "thread": names.and_then(|names| names.thread_of(choice)),
+                    "rule": rule_name(program, choice.rule),
+                    "text": text,
+                    "origin": (counts[text.as_str()] > 1).then(|| origin_text(run, choice)),
+                    "thread": run.names().and_then(|names| names.thread_of(choice)),
                     "nodes": nodes_of(program, choice),
                     "outcome": outcome,
                     "breaks": breaks,

@@ -23,6 +23,9 @@ pub(super) fn world_json(program: &Program, world: &World, first: &World, names:
             let is_first = state.field(id) == begun.field(id);
             let mut json =
                 json!({ "name": name, "value": value, "durability": durability, "first": is_first });
+            if field.shown_name().is_none() {
+                json["is_internal"] = true.into();
+            }
             if let Some(shown) =
                 names.map(|it| it.field(at, field, state.field(id))).filter(|it| *it != value)
             {
