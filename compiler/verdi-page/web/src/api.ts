@@ -5,11 +5,12 @@ import { answerFromFile, saved } from './saved/file.ts';
 
 export type Path = readonly number[];
 
-/** A check, and what replaces its network and its bounds, as `--under` and `--bound` do. */
+/** A check, and what replaces its network, bounds and clocks, as `--under`, `--bound` and `--clocks` do. */
 export interface Model {
   check: number;
   under: string | null;
   bounds: readonly string[];
+  clocks: string | null;
 }
 
 export interface Run extends Model {
@@ -85,10 +86,14 @@ export interface ThreadChange {
   in_service: boolean;
 }
 
-export interface Step {
-  step: number;
+/** What identifies a step in any version of the program. */
+export interface Firing {
   rule: string;
   args: unknown[];
+}
+
+export interface Step extends Firing {
+  step: number;
   text: string;
   event: 'start' | 'input' | 'deliver' | 'timeout' | 'crash' | 'reboot' | 'network' | 'folded';
   node?: string;
@@ -127,6 +132,8 @@ export interface Field {
   /** The value with the names of threads and handles, if that differs. */
   shown?: string;
   durability: 'volatile' | 'durable' | 'ghost';
+  /** Whether a service keeps it to itself. The server lists it only if it is about handles. */
+  is_internal?: boolean;
   /** Whether it is as in the first world. */
   first: boolean;
 }
@@ -192,6 +199,8 @@ export interface Property {
 export interface PossibleStep {
   rule: string;
   text: string;
+  /** If another step has the same text: when its packet was sent. */
+  origin: string | null;
   /** The thread that it continues, if it is a timeout or a `resume`. */
   thread: string | null;
   nodes: string[];
@@ -266,7 +275,9 @@ export interface Row {
 }
 
 export interface Coverage {
-  files: { file: string; lines: { line: number; ran: number }[]; never: { line: number }[] }[];
+  files: { file: string; lines: { line: number; ran: number }[] }[];
+  /** The checks whose searches are incomplete. */
+  partial: string[];
 }
 
 export interface Ladder {
@@ -285,23 +296,58 @@ export interface Refusal {
   instead?: string;
 }
 
+/** Names with their values. */
+export type Named = Record<string, string>;
+
+/** A step that breaks an induction. */
+export interface Violation {
+  before: string[];
+  step: string;
+  after: string[];
+  /** Those of its instance. */
+  arguments: Named;
+  /** The rules and handlers after which the invariant may be false. */
+  broken?: string[];
+  /** The part of the invariant that is false, and the values of its variables. */
+  fails?: { file: string; line: number; what: string };
+  bindings?: Named;
+  /** Invariants that are false before the step, but on which the proof cannot rest. */
+  excluded_by?: string[];
+}
+
+export interface ProofRow {
+  name: string;
+  verdict: string;
+  violation?: Violation;
+  /** The invariants whose steps are all that is known to be in its way. */
+  rests_on?: string[];
+  /** It holds in the check, but not without something that proofs ignore. */
+  unprovable?: { depends_on: 'timing' | 'order' | 'arguments' | 'inputs' };
+  /** Where the solvers have found neither a proof nor a counterexample. */
+  undecided?: { step: string };
+  /** Where a transformer may lose, add or change an input or an output. */
+  not_forwarded?: { step: string };
+  states_only?: boolean;
+  refused?: Refusal;
+}
+
+export interface Proof {
+  system: string;
+  arguments: Named;
+  network: string;
+  properties: ProofRow[];
+  found: string[];
+  notes: string[];
+  refused: Refusal | null;
+  /** Runs that violate a property, as `verdic prove` prints them. */
+  runs: { property: string; arguments: Named; text: string }[];
+  /** What the proofs cover and trust. It follows the word "Proofs". */
+  basis: string | null;
+  why_stopped: string | null;
+}
+
 export interface Proofs {
-  proofs: {
-    system: string;
-    arguments?: Record<string, string>;
-    network: string;
-    properties: {
-      name: string;
-      verdict: string;
-      violation?: { before: string[]; step: string; after: string[]; broken?: string[] };
-      /** The invariants whose steps are all that is known to be in its way. */
-      rests_on?: string[];
-      refused?: Refusal;
-    }[];
-    found: string[];
-    notes: string[];
-    refused: Refusal | null;
-  }[];
+  proofs: Proof[];
 }
 
 export interface Progress {
@@ -331,6 +377,14 @@ export interface Job {
 export const rowsOf = (job: Job | null): Row[] =>
   (job?.result?.found as { checks: Row[] } | undefined)?.checks ?? [];
 
+export interface WrittenTest {
+  text: string;
+  /** The property that it expects. */
+  property: string | null;
+  /** Those that a test of this run can expect, with their values at its end. */
+  expectations: { property: string; holds: boolean }[];
+}
+
 export interface Questions {
   program: [Record<string, never>, Program];
   state: [Record<string, never>, { version: number; job: Job | null }];
@@ -338,12 +392,13 @@ export interface Questions {
   opening: [{ check: number | null }, { found: { check: number; path: number[] } | null; decided: boolean }];
   walk: [Run, View];
   evaluate: [Run & Formula, Evaluation];
-  path: [Model & { steps: Step[] }, { path: number[] }];
+  path: [Model & { steps: Firing[] }, { path: number[] }];
   growth: [{ check: number }, Growth];
   start: [{ check: number; kind: JobKind }, Job];
   chart: [Run, { text: string }];
   itf: [Run, { text: string }];
-  test: [Run & { property?: string }, { text: string }];
+  /** Without a `property`, the server selects one. With `null`, the test expects none. */
+  test: [Run & { property?: string | null }, WrittenTest];
 }
 
 /** A path has a step that cannot be taken, because it is from another version of the program. */
@@ -371,6 +426,16 @@ async function errorOf(response: Response): Promise<Error> {
 /** Answers the questions of the page. */
 type Backend = <Q extends keyof Questions>(name: Q, question: Questions[Q][0]) => Promise<Questions[Q][1]>;
 
+/** The server that has sent the page's program, and the version of that program. */
+let known: { server: string | null; version: string } | null = null;
+
+/** The questions by which the page learns of a new version. */
+const ABOUT_VERSIONS: (keyof Questions)[] = ['state', 'program'];
+
+/**
+ * An answer about another program than the page's never arrives. If the files have changed, the views ask again once
+ * they have the new program. If another server has taken the address, the page reloads.
+ */
 const askServer: Backend = async (name, question) => {
   let response: Response;
   try {
@@ -380,10 +445,22 @@ const askServer: Backend = async (name, question) => {
       body: JSON.stringify(question),
     });
   } catch {
-    throw new Error('verdic explore has stopped. Start it again and reload this page.');
+    throw new Error('verdic explore has stopped. Start it again to continue.');
   }
+
+  const server: string | null = response.headers.get('Verdi-Server');
+  const version: string | null = response.headers.get('Verdi-Version');
+  if (known && version !== null) {
+    const isReplaced: boolean = server !== known.server;
+    if (isReplaced) location.reload();
+    if (isReplaced || (version !== known.version && !ABOUT_VERSIONS.includes(name)))
+      return new Promise(() => {});
+  }
+
   if (!response.ok) throw await errorOf(response);
-  return response.json();
+  const answer = await response.json();
+  if (name === 'program') known = { server, version: String((answer as Program).version) };
+  return answer;
 };
 
 let backend = askServer;

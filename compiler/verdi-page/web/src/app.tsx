@@ -8,6 +8,7 @@ import {
   type JobKind,
   type Model,
   type Path,
+  type Program,
   type Run,
   type Step,
   ImpossibleStep,
@@ -23,9 +24,10 @@ import { Results } from './jobs/results.tsx';
 import { useProgram } from './program.ts';
 import { taken } from './run/cursor.ts';
 import { useOpening } from './run/opening.ts';
+import { isUpToDate, useRenumbering } from './run/renumbering.ts';
 import { type Frame, modelKey, useWalk } from './run/walk.ts';
 import { saved } from './saved/file.ts';
-import { Source } from './source/source.tsx';
+import { Source, coverageNote } from './source/source.tsx';
 
 const OTHER_ORDER = 'This run has the other order of the race.';
 
@@ -37,9 +39,13 @@ const runKey = ({ version, model }: Frame, path: Path): string =>
 export function App({ masthead, warning }: { masthead: ComponentChildren; warning?: string | null }) {
   const [error, setError] = useState<Error | null>(null);
   const { program, jobs, isBusy, refresh } = useProgram(setError);
-  const { address, push, replace } = useAddress();
-  const { frame, lost } = useWalk(program, address, replace, setError);
-  const opening = useOpening(address, program?.version, replace, setError);
+  const navigation = useAddress();
+  const { address, push, replace } = navigation;
+  // After a change of the program, no view may use the numbers of the address until they are rewritten.
+  const addressed: Program | null = program && isUpToDate(navigation, program) ? program : null;
+  const frame = useWalk(addressed, address, setError);
+  const loss = useRenumbering(program, navigation, frame, setError);
+  const opening = useOpening(address, addressed?.version, replace, setError);
   const [otherOrder, setOtherOrder] = useState<string | null>(null);
   const check = address.check ?? 0;
 
@@ -52,13 +58,12 @@ export function App({ masthead, warning }: { masthead: ComponentChildren; warnin
     );
 
   const jobProps = (kind: JobKind): JobProps => ({
-    job: jobs[kind]?.check === check ? jobs[kind] : null,
-    version: program.version,
+    job: addressed && jobs[kind]?.check === check ? jobs[kind] : null,
     start: () => ask('start', { check, kind }).then(refresh, setError),
     stop: () => ask('stop', {}).then(refresh, setError),
   });
   const show = (run: Run) => push({ ...run, at: null, tab: 'explore' });
-  const own: Model = { check, under: null, bounds: [] };
+  const own: Model = { check, under: null, bounds: [], clocks: null };
   const open = (steps: Step[]) =>
     ask('path', { ...own, steps }).then(({ path }) => show({ ...own, path }), setError);
 
@@ -66,32 +71,35 @@ export function App({ masthead, warning }: { masthead: ComponentChildren; warnin
     if (program.errors) return <Message text={program.errors} />;
     if (program.checks.length === 0)
       return <Message text="This program has no checks. Add one to explore its worlds." />;
-    if (address.tab === 'results')
-      return <Results {...jobProps('check')} check={check} open={open} show={show} isBusy={isBusy} />;
+    if (address.tab === 'results') {
+      if (!addressed) return <main />;
+      const key: string = `${program.version} ${check}`;
+      return (
+        <Results key={key} {...jobProps('check')} check={check} open={open} show={show} isBusy={isBusy} />
+      );
+    }
     if (address.tab === 'ladder') return <LadderPanel {...jobProps('ladder')} show={show} />;
     if (address.tab === 'proofs') return <ProofsPanel {...jobProps('prove')} />;
     if (!frame) return <main />;
     const { job } = jobProps('check');
     const controls = <Controls frame={frame} push={push} replace={replace} />;
     if (address.tab === 'source') {
-      const coverage =
-        job?.version === program.version
-          ? (job.result?.found as { coverage?: Coverage } | undefined)?.coverage
-          : undefined;
-      const hint = saved ? null : 'Run the check under “Results” to see which lines run.';
-      const note = coverage
-        ? 'Numbers show how often a line ran in the last search. Red lines never ran.'
-        : hint;
+      const coverage = (job?.result?.found as { coverage?: Coverage } | undefined)?.coverage;
       return (
         <main class="reader">
           <div class="tools">{controls}</div>
-          <Source program={program} step={frame.now.steps.at(-1)} coverage={coverage} note={note} />
+          <Source
+            program={program}
+            step={frame.now.steps.at(-1)}
+            coverage={coverage}
+            note={saved ? null : coverageNote(coverage)}
+          />
         </main>
       );
     }
     const take = (step: number) => {
       // The steps of an earlier version of the program may have had other numbers.
-      if (frame.version !== program.version) return;
+      if (frame.version !== addressed?.version) return;
       push({ ...frame.model, ...taken(frame.run.path, frame.at, step) });
     };
     const play = (path: Path) => {
@@ -112,10 +120,7 @@ export function App({ masthead, warning }: { masthead: ComponentChildren; warnin
   };
 
   const isOtherOrder = address.tab === 'explore' && frame && runKey(frame, frame.run.path) === otherOrder;
-  const notice =
-    lost === null || program.errors
-      ? (opening ?? (isOtherOrder ? OTHER_ORDER : null))
-      : `The program has changed, and step ${lost} is no longer possible. The run now ends before that step.`;
+  const notice = (program.errors ? null : loss) ?? opening ?? (isOtherOrder ? OTHER_ORDER : null);
   return (
     <>
       <Header masthead={masthead} checks={program.checks} address={address} push={push} />

@@ -10,6 +10,7 @@ import { Properties } from './properties/properties.tsx';
 import type { Frame } from './run/walk.ts';
 import { saved } from './saved/file.ts';
 import { Source } from './source/source.tsx';
+import { Split } from './split.tsx';
 import { Steps } from './steps.tsx';
 import { WirePanel } from './wire/wire.tsx';
 import { WorldPanel } from './world/world.tsx';
@@ -32,6 +33,7 @@ export function Debugger({ program, frame, controls, visit, take, play, fail }: 
   const search = useRef<HTMLInputElement>(null);
   const wanted = (text: string) => text.toLowerCase().includes(filter.trim().toLowerCase());
   useKeys({ '/': () => search.current?.focus() });
+  const wire = saved?.wire ? <WirePanel wire={saved.wire} frame={frame} /> : null;
   return (
     <main class="debugger">
       <div class="tools">
@@ -48,20 +50,28 @@ export function Debugger({ program, frame, controls, visit, take, play, fail }: 
         {saved ? null : (
           <Exports
             run={{ ...frame.model, path: frame.run.path }}
-            properties={frame.run.properties}
             isStale={frame.version !== program.version}
             fail={fail}
           />
         )}
       </div>
-      <Chart frame={frame} visit={visit} play={play} />
-      <div class="inspector">
-        {saved?.wire ? <WirePanel wire={saved.wire} frame={frame} /> : null}
-        <WorldPanel frame={frame} wanted={wanted} />
-        <Properties frame={frame} system={program.checks[frame.model.check]?.system ?? ''} visit={visit} />
-      </div>
-      {saved ? null : <Steps frame={frame} wanted={wanted} take={take} />}
-      <Source program={program} step={frame.now.steps.at(-1)} />
+      <Split name="the run" direction="row" share={50}>
+        <Chart frame={frame} visit={visit} play={play} />
+        <Split name="the world and the properties" direction="column" share={70}>
+          <Split name="the world" direction="column" share={54}>
+            <WorldPanel frame={frame} wanted={wanted} />
+            <Properties
+              frame={frame}
+              system={program.checks[frame.model.check]?.system ?? ''}
+              visit={visit}
+            />
+          </Split>
+          <Split name={wire ? 'the wire' : 'the next steps'} direction="row" share={wire ? 55 : 44}>
+            {saved ? wire : <Steps frame={frame} wanted={wanted} take={take} />}
+            <Source program={program} step={frame.now.steps.at(-1)} />
+          </Split>
+        </Split>
+      </Split>
     </main>
   );
 }

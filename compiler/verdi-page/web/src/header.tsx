@@ -27,10 +27,12 @@ export function Header({ masthead, checks, address, push }: HeaderProps) {
   const check = address.check ?? 0;
   const chosen = checks[check];
   // Searches and proofs are about the check as it is written.
-  const { under, bounds } =
-    address.tab === 'explore' || address.tab === 'source' ? address : { under: null, bounds: [] };
+  const { under, bounds, clocks } =
+    address.tab === 'explore' || address.tab === 'source'
+      ? address
+      : { under: null, bounds: [], clocks: null };
   const overrides = bounds.map((bound) => bound.replace('=', ' <= ').replace('/node', ' per node'));
-  if (saved?.clocks) overrides.push(`--clocks ${saved.clocks}`);
+  if (clocks !== null) overrides.push(`--clocks ${clocks}`);
   return (
     <header>
       {masthead}
@@ -60,7 +62,7 @@ export function Header({ masthead, checks, address, push }: HeaderProps) {
               with <code>{overrides.join(', ')}</code>
             </>
           ) : null}{' '}
-          {under === null || saved ? null : (
+          {(under === null && clocks === null) || saved ? null : (
             <a href={format({ ...address, path: null })}>Back to the check</a>
           )}
         </p>

@@ -13,7 +13,7 @@ function withLatest(jobs: Jobs, latest: Job): Jobs {
   return { ...Object.fromEntries(finished), [latest.kind]: latest };
 }
 
-/** The program, the last job of each kind, whether one is running, and a function that asks for these now. */
+/** The program, the last job of each kind for this version of it, whether one is running, and a function that asks for these now. */
 export function useProgram(fail: (error: Error | null) => void) {
   const [program, setProgram] = useState<Program | null>(saved?.program ?? null);
   const [jobs, setJobs] = useState<Jobs>({});
@@ -49,5 +49,9 @@ export function useProgram(fail: (error: Error | null) => void) {
       clearTimeout(timer);
     };
   }, [refresh]);
-  return { program, jobs, isBusy: running.current, refresh };
+
+  const current: Jobs = Object.fromEntries(
+    Object.entries(jobs).filter(([, job]) => job.version === program?.version),
+  );
+  return { program, jobs: current, isBusy: Object.values(current).some((job) => job.running), refresh };
 }

@@ -47,7 +47,7 @@ function StepButton({ choice: { step, index, isNext, key }, take }: { choice: Ch
       {key === null ? null : <kbd aria-hidden="true">{key}</kbd>}
       <span>
         {step.text} {step.thread ? <em>continues {step.thread}</em> : null}
-        {isNext ? <em>next in this run</em> : null}
+        {step.origin ? <em>{step.origin}</em> : null} {isNext ? <em>next in this run</em> : null}
         {step.breaks.length > 0 ? <em class="bad">breaks {step.breaks.join(', ')}</em> : null}
         {step.reaches.length > 0 ? <em class="good">reaches {step.reaches.join(', ')}</em> : null}
         {step.outcome === 'idle' ? <em>changes nothing</em> : null}

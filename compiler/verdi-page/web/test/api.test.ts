@@ -5,7 +5,9 @@ import { ImpossibleStep, ask } from '../src/api.ts';
 test('an error has the fields that the server sent, whatever its message says', async ({ mock }) => {
   const errorFor = (response: Response) => {
     mock.method(globalThis, 'fetch', async () => response, { times: 1 });
-    return ask('walk', { check: 0, under: null, bounds: [], path: [9] }).catch((error: unknown) => error);
+    return ask('walk', { check: 0, under: null, bounds: [], clocks: null, path: [9] }).catch(
+      (error: unknown) => error,
+    );
   };
   const json = (message: string, possible_steps: number | null) =>
     Response.json({ message, possible_steps }, { status: 400 });

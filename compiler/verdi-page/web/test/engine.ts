@@ -89,7 +89,7 @@ async function finishJob(engine: Engine, kind: JobKind): Promise<Job> {
 }
 
 const COUNTER = template('counter');
-const FIRST_CHECK = { check: 0, under: null, bounds: [] };
+const FIRST_CHECK = { check: 0, under: null, bounds: [], clocks: null };
 
 /** A billion worlds, each with its own list of this length. */
 const hugeModel = (length: number) => `

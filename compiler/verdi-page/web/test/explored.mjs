@@ -41,23 +41,39 @@ export async function withPage(browser, program, options, visit) {
   }
 }
 
-/** Serves a program, and calls `visit` with a page, the server's address and the program's file. */
+/** Starts `verdic explore`. `url` settles once it listens, and `stop` once it has ended. */
+function serve(file, port) {
+  const server = spawn(verdic, ['explore', file, '--port', port], { stdio: ['ignore', 'pipe', 'ignore'] });
+  const ended = new Promise((resolve) => server.once('close', resolve));
+  const url = new Promise((found, failed) => {
+    server.stdout.once('data', (text) => found(String(text).trim()));
+    server
+      .once('error', failed)
+      .once('exit', (code) => failed(new Error(`verdic explore exited with code ${code}`)));
+  });
+  return { url, stop: () => (server.kill(), ended) };
+}
+
+/**
+ * Serves a program, and calls `visit` with a page, the server's address, the program's file, and a function that replaces the server by
+ * one for another file.
+ */
 export const explored = (browser, program, visit, options = {}) =>
   withPage(browser, program, options, async (page, file) => {
-    const server = spawn(verdic, ['explore', file, '--port', '0'], { stdio: ['ignore', 'pipe', 'ignore'] });
+    let server = serve(file, '0');
     try {
-      const url = await new Promise((found, failed) => {
-        server.stdout.once('data', (text) => found(String(text).trim()));
-        server
-          .once('error', failed)
-          .once('exit', (code) => failed(new Error(`verdic explore exited with code ${code}`)));
-      });
+      const url = await server.url;
+      const restart = async (other) => {
+        await server.stop();
+        server = serve(other, new URL(url).port);
+        await server.url;
+      };
       await page.context().route(/\/(app\.js|style\.css)$/, serveDist);
-      await visit(page, url, file);
+      await visit(page, url, file, restart);
     } finally {
       // Otherwise the page would log that the server is gone.
       await page.close();
-      server.kill();
+      await server.stop();
     }
   });
 

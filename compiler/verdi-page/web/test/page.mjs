@@ -8,13 +8,25 @@ import { root } from './explored.mjs';
 
 export const example = (name) => readFileSync(join(root, `examples/${name}.verdi`), 'utf8');
 
+/** The first block of a page of the repository whose fence begins with a `kind`. */
+export const block = (page, kind = 'verdi') =>
+  readFileSync(join(root, page), 'utf8').match(new RegExp(`\`\`\`${kind}.*\\n([^]*?)\`\`\``))[1];
+
 /** The program of a recipe in the book. */
-export const recipe = (name) =>
-  readFileSync(join(root, `spec/src/recipes/${name}.md`), 'utf8').match(/```verdi.*\n([^]*?)```/)[1];
+export const recipe = (name) => block(`spec/src/recipes/${name}.md`);
 
 export const panel = (page, name) => page.getByRole('region', { name, exact: true });
 
 export const button = (within, name) => within.getByRole('button', { name, exact: typeof name === 'string' });
+
+export const take = (page, step) => panel(page, 'Next steps').getByRole('button', { name: step }).click();
+
+export const open = (page, view) => page.getByRole('link', { name: view }).click();
+
+export const menu = (page) => page.getByLabel('Check', { exact: true });
+
+/** The steps of the chart, in words. */
+export const chartSteps = (page) => panel(page, 'Run').locator('.spoken').allTextContents();
 
 /** Waits until the cursor is after step `at` of a run with `length` steps. */
 export const cursor = (page, at, length) =>

@@ -189,6 +189,37 @@ program "a shop" for Checkout {
 }
 `;
 
+/** The invariant is false only between two of the check's own ticks. */
+export const SHORTER_TICK = `system Window {
+  node App { state began: Time = now }
+  invariant whole: App.now == App.began || App.now >= App.began + 2s
+}
+
+check "window" Window { under async; clocks }
+`;
+
+/** Both invariants are true, but their induction lacks that the first field is zero too. */
+export const NOT_INDUCTIVE = `system Shifter {
+  node Pipe {
+    input Shift
+    state first: int = 0
+    state middle: int = 0
+    state last: int = 0
+
+    on input Shift {
+      last := middle
+      middle := first
+      first := first * 2
+    }
+  }
+
+  inductive invariant last_is_zero: Pipe.last == 0
+  inductive invariant middle_is_zero: Pipe.middle == 0
+}
+
+check "zeros" Shifter { under async }
+`;
+
 /** The first check ends at once, and the second has 2^40 worlds. */
 export const SWITCHES = `system Switches(n: int) {
   node Board {

@@ -9,14 +9,14 @@ import { distance } from '../src/reveal.ts';
 import { moved, taken } from '../src/run/cursor.ts';
 import { continuation, headline } from '../src/run/ending.ts';
 
-const OWN = { under: null, bounds: [] };
+const OWN = { under: null, bounds: [], clocks: null };
 
 test('an address names a check, a run, a cursor and a view', () => {
   const places: Omit<Address, 'check' | 'tab'>[] = [
     { ...OWN, path: null, at: null },
     { ...OWN, path: [], at: null },
     { ...OWN, path: [3, 0, 12], at: null },
-    { under: 'busy', bounds: ['drop=1', 'input=2/node'], path: [3, 0, 12], at: 0 },
+    { under: 'busy', bounds: ['drop=1', 'input=2/node'], clocks: 'tick=1s,skew=2s', path: [3, 0, 12], at: 0 },
   ];
   for (const tab of TABS) {
     for (const place of places) {

@@ -78,12 +78,13 @@ test('times have units', () => {
     [0, 1, 3, 6].map((count) => timeAfter(RUN, count)),
     [0, 0, 2000, 4000],
   );
-  assert.deepEqual([0, 0.5, 250, 1000.25, 1500, 90_000].map(duration), [
+  assert.deepEqual([0, 0.5, 250, 1000.25, 1500, 90_000, 172_800_000].map(duration), [
     '0s',
-    '0.5ms',
+    '500us',
     '250ms',
-    '1.00025s',
-    '1.5s',
+    '1000250us',
+    '1500ms',
     '90s',
+    '2d',
   ]);
 });

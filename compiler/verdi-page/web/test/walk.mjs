@@ -6,23 +6,27 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, writeFileSync } from 'node:fs';
-import { after, test } from 'node:test';
-import { explored, launch, saved, verdic } from './explored.mjs';
+import { test } from 'node:test';
+import { browser, shots } from './browser.mjs';
+import { explored, root, saved, verdic } from './explored.mjs';
 import {
   along,
   assertFits,
   assertLegible,
   audit,
   backAndForth,
+  block,
   button,
   chartLabels,
   cursor,
   evaluate,
   example,
   marked,
+  open,
   panel,
   partsOf,
   recipe,
+  take,
 } from './page.mjs';
 import {
   CALLS,
@@ -36,10 +40,10 @@ import {
   SELF_LOCK,
   STALE_READ,
 } from './programs.mjs';
-
-const shots = process.argv[2];
-const browser = await launch();
-after(() => browser.close());
+import './walk/jobs.mjs';
+import './walk/reading.mjs';
+import './walk/saving.mjs';
+import './walk/writing.mjs';
 
 const LOCK_SERVER = example('lock_server');
 
@@ -57,8 +61,6 @@ const RUN = [
 ];
 
 const fails = (page) => panel(page, 'Properties').getByText('mutual_exclusion fails');
-const take = (page, step) => panel(page, 'Next steps').getByRole('button', { name: step }).click();
-const open = (page, view) => page.getByRole('link', { name: view }).click();
 
 for (const [form, opened] of Object.entries({ served: explored, saved })) {
   test(`${form}: the page opens on the counterexample, and the cursor keeps the run`, () =>
@@ -312,20 +314,19 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
     }));
 }
 
-test('the source takes the room of the next steps if there are none', async () => {
+test('the source takes most of the room of the next steps if there are none', async () => {
   for (const name of ['database', 'threads']) {
     await explored(browser, recipe(name), async (page, url) => {
       const box = (name) => panel(page, name).boundingBox();
       await page.goto(url);
       await panel(page, 'Next steps').getByText('No step is possible here.').waitFor();
       const [run, source] = [await box('Run'), await box('Source')];
-      assert.equal(source.width, run.width);
-      assert.ok(source.height > 240);
       await assertFits(page);
 
       await button(page, 'Previous').click();
       await button(panel(page, 'Next steps'), /next in this run/).waitFor();
       assert.deepEqual(await box('Run'), run);
+      assert.ok((await box('Source')).width < source.width - 100);
     });
   }
 });
@@ -389,13 +390,13 @@ test('a run can be built by hand, survives a change of the program, and becomes 
 
     await button(page, 'Write a test').click();
     const text = await page.getByRole('dialog').locator('pre').innerText();
-    assert.match(text, /expect !\(forall a in Client/);
+    assert.match(text, /expect !mutual_exclusion/);
     appendFileSync(file, `\n${text}`);
     assert.match(
       execFileSync(verdic, ['check', file], { encoding: 'utf8' }),
       /test {2}"mutual_exclusion fails" {2}✓ passed/,
     );
-    await button(page, 'Close').click();
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
     await panel(page, 'Source').getByText('test "mutual_exclusion fails"').waitFor();
     await page.locator('.exports > button:enabled').first().waitFor();
     await partsOf(page, 'mutual_exclusion');
@@ -586,6 +587,31 @@ test('a run of a real program shows the wire at each step, and ends with both si
     { command: 'drive', bypassCSP: true },
   ));
 
+test('a race that a real program confirms has its requests and answers at their steps', () => {
+  const mapping = block('README.md', 'text,program').replace(
+    'node buyer.mjs',
+    `node ${root}examples/drive/buyer.mjs`,
+  );
+  const visit = async (page, url) => {
+    const seen = async () => (await panel(page, 'Wire').locator('dd').allInnerTexts()).join('\n');
+    await page.goto(url);
+    await page.getByRole('group', { name: 'Difference' }).getByText('confirmed', { exact: true }).waitFor();
+    await assertFits(page);
+    if (shots) await page.screenshot({ path: `${shots}/wire.png` });
+
+    await button(panel(page, 'Run'), /: Buyer\[0] line \d+: Db\.Read/).click();
+    await panel(page, 'Wire').getByText('Read').first().waitFor();
+    assert.match(await seen(), /200 1/);
+    await page.keyboard.press('End');
+    await panel(page, 'Wire').getByText('Take').first().waitFor();
+    assert.doesNotMatch(await seen(), /GET \/stock/);
+  };
+  return saved(browser, block('README.md') + mapping, visit, {
+    command: 'drive',
+    flags: ['--check', 'a race'],
+  });
+});
+
 const JOBS = [
   { view: 'Results', start: 'Check' },
   { view: 'Fault ladder', start: 'Run the ladder' },
@@ -613,7 +639,7 @@ test('every view is accessible and fits the window', async () => {
       await inBothSchemes(page, view.toLowerCase().replace(' ', '-'));
     }
     await open(page, 'Source');
-    await page.getByText('Red lines never ran').waitFor();
+    await page.getByText('Numbers show how often a line ran').waitFor();
     await inBothSchemes(page, 'source');
   };
   const loop = async (page, url) => {

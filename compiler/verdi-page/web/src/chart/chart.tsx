@@ -3,9 +3,10 @@
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { Path } from '../api.ts';
 import { reveal } from '../reveal.ts';
-import { explanation, headline, loopOf } from '../run/ending.ts';
+import { headline, loopOf } from '../run/ending.ts';
 import { duration } from '../run/time.ts';
 import type { Frame } from '../run/walk.ts';
+import { Split } from '../split.tsx';
 import { useWidth } from '../width.ts';
 import { Drawing } from './drawing.tsx';
 import { ChartEnding } from './ending.tsx';
@@ -109,7 +110,7 @@ interface ChartProps {
 }
 
 export function Chart({ frame, visit, play }: ChartProps) {
-  const { run, at } = frame;
+  const { run, at, failure } = frame;
   const [body, room_px] = useWidth<HTMLDivElement>();
   const [withChanges, setWithChanges] = useState(false);
   const [inner, setInner] = useState(false);
@@ -123,12 +124,12 @@ export function Chart({ frame, visit, play }: ChartProps) {
     () =>
       layout(run.nodes, allSteps ? steps : withRoundsFolded(steps, open), room_px, {
         withChanges,
-        failure: explanation(run),
+        failure,
         hasFairSteps: fair.length > 0,
         loop: beforeLoop,
         spawned: run.spawned,
       }),
-    [run, steps, room_px, withChanges, allSteps, open],
+    [run, failure, steps, room_px, withChanges, allSteps, open],
   );
   const positionOf = ({ step }: Row): number => (step ? step.step + run.uncounted : 0);
   const targetOf = (row: Row): number => positionOf({ ...row, step: row.step?.hidden?.[0] ?? row.step });
@@ -144,8 +145,12 @@ export function Chart({ frame, visit, play }: ChartProps) {
     !!step && (cited.has(step.step) || (!!step.request && cited.has(step.step - 1)));
   const verdict = headline(run);
   useLayoutEffect(() => {
-    if (cursor === chart.rows.length - 1) body.current?.scrollTo({ top: body.current.scrollHeight });
     const names_px = body.current?.querySelector<HTMLElement>('.names')?.offsetHeight ?? 0;
+    // At the end, the steps that explain the failure come before the text below the rows.
+    if (cursor === chart.rows.length - 1) {
+      body.current?.scrollTo({ top: body.current.scrollHeight });
+      reveal(body.current, '.matters .labels', { top: names_px, left: chart.margin_px });
+    }
     reveal(body.current, '.present .labels', { top: names_px + CONTEXT_PX, left: chart.margin_px });
   }, [chart, cursor, verdict]);
   return (
@@ -165,38 +170,40 @@ export function Chart({ frame, visit, play }: ChartProps) {
           <Toggle label="All changes" checked={withChanges} set={setWithChanges} />
         </p>
       </div>
-      <div ref={body} class="body">
-        <Names chart={chart} />
-        <div
-          class="rows"
-          style={{
-            width: `${chart.width}px`,
-            '--numbers': `${chart.numbers_px}px`,
-            '--labels-left': `${chart.labels_left}px`,
-          }}
-        >
-          <Drawing layout={chart} cursor={cursor} />
-          <ol>
-            {chart.rows.map((row, index) => (
-              <ChartRow
-                key={index}
-                row={row}
-                numbers={numbers(row)}
-                tense={positionOf(row) === reached ? 'present' : index < cursor ? 'past' : 'future'}
-                repeats={loop !== null && positionOf(row) > loop}
-                matters={matters(row)}
-                isFair={fair.includes(positionOf(row))}
-                visit={() => visit(targetOf(row))}
-              />
-            ))}
-          </ol>
+      <Split name="the chart above the reasons" direction="column" share={74}>
+        <div ref={body} class="body">
+          <Names chart={chart} />
+          <div
+            class="rows"
+            style={{
+              width: `${chart.width}px`,
+              '--numbers': `${chart.numbers_px}px`,
+              '--labels-left': `${chart.labels_left}px`,
+            }}
+          >
+            <Drawing layout={chart} cursor={cursor} />
+            <ol>
+              {chart.rows.map((row, index) => (
+                <ChartRow
+                  key={index}
+                  row={row}
+                  numbers={numbers(row)}
+                  tense={positionOf(row) === reached ? 'present' : index < cursor ? 'past' : 'future'}
+                  repeats={loop !== null && positionOf(row) > loop}
+                  matters={matters(row)}
+                  isFair={fair.includes(positionOf(row))}
+                  visit={() => visit(targetOf(row))}
+                />
+              ))}
+            </ol>
+          </div>
+          <ChartEnding frame={frame} visit={visit} />
+          {run.steps.length === 0 && run.possible && !verdict ? (
+            <p class="hint quiet">Nothing has happened yet. Choose one of the next steps.</p>
+          ) : null}
         </div>
-        <ChartEnding frame={frame} visit={visit} />
-        {run.steps.length === 0 && run.possible && !verdict ? (
-          <p class="hint quiet">Nothing has happened yet. Choose one of the next steps.</p>
-        ) : null}
-      </div>
-      <Reasons frame={frame} visit={visit} play={play} />
+        {run.reasons.length > 0 ? <Reasons frame={frame} visit={visit} play={play} /> : null}
+      </Split>
     </section>
   );
 }

@@ -18,7 +18,6 @@ export function Reasons({ frame, visit, play }: ReasonsProps) {
   // The panel is low, and the world beside it has the values already.
   const isValue = ({ kind }: Reason): boolean => kind === 'write' || kind === 'stale_read';
   const reasons = [...frame.run.reasons].sort((one, other) => Number(isValue(one)) - Number(isValue(other)));
-  if (reasons.length === 0) return null;
   const digits = Math.max(0, ...reasons.flatMap(({ lines }) => lines.map(({ line }) => String(line).length)));
   return (
     <div

@@ -36,15 +36,13 @@ function Running({ job: { kind, progress } }: { job: Job }) {
 }
 
 export interface JobProps {
-  /** The last job of this kind for the current check. */
+  /** The last job of this kind for the current check and version of the program. */
   job: Job | null;
-  /** The current version of the program. */
-  version: number;
   start: () => void;
   stop: () => void;
 }
 
-export function JobState({ job, version, start, stop, what }: JobProps & { what: string }) {
+export function JobState({ job, start, stop, what }: JobProps & { what: string }) {
   return (
     <div>
       <p>
@@ -58,11 +56,6 @@ export function JobState({ job, version, start, stop, what }: JobProps & { what:
           </button>
         )}
       </p>
-      {job && job.version !== version ? (
-        <p class="open" role="status">
-          The program has changed since this job started.
-        </p>
-      ) : null}
       {job?.running ? <Running job={job} /> : null}
       {job?.error ? (
         <pre class="bad" role="alert">

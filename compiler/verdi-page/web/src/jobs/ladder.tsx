@@ -7,15 +7,13 @@ import { count } from './numbers.ts';
 interface RunLinkProps {
   cell: Ladder['properties'][number]['cells'][number];
   property: string;
-  /** Whether the program has changed since, so that the steps of the run may have other numbers. */
-  isStale: boolean;
   show: (run: Run) => void;
 }
 
-function RunLink({ cell: { network, steps, run }, property, isStale, show }: RunLinkProps) {
+function RunLink({ cell: { network, steps, run }, property, show }: RunLinkProps) {
   if (steps === null) return null;
   const text = `in ${steps} ${steps === 1 ? 'step' : 'steps'}`;
-  if (!run || isStale) return <small>{text}</small>;
+  if (!run) return <small>{text}</small>;
   return (
     <button
       type="button"
@@ -70,13 +68,7 @@ export function LadderPanel({ show, ...state }: JobProps & { show: (run: Run) =>
                       class={look(cell.verdict)}
                       title={`${count(cell.distinct)} worlds`}
                     >
-                      {word(cell.verdict)}{' '}
-                      <RunLink
-                        cell={cell}
-                        property={row.property}
-                        isStale={state.job?.version !== state.version}
-                        show={show}
-                      />
+                      {word(cell.verdict)} <RunLink cell={cell} property={row.property} show={show} />
                     </td>
                   ))}
                 </tr>

@@ -1,7 +1,17 @@
-// Proofs for any number of nodes, and the step that breaks the induction if one fails.
+// Proofs for any number of nodes, and what is in the way of those that fail.
 
-import type { Proofs, Refusal } from '../api.ts';
+import type { Named, Proof, ProofRow, Proofs, Refusal } from '../api.ts';
+import { Code } from '../source/code.tsx';
+import { Prose } from '../source/prose.tsx';
+import { Induction, listed } from './induction.tsx';
 import { type JobProps, JobState } from './job.tsx';
+
+const IGNORED = {
+  timing: 'without assumptions about timing',
+  order: 'if packets are reordered',
+  arguments: 'with other arguments',
+  inputs: 'if any input may arrive',
+};
 
 export function ProofsPanel(state: JobProps) {
   const found = state.job?.running ? state.job.progress : state.job?.result?.found;
@@ -11,101 +21,113 @@ export function ProofsPanel(state: JobProps) {
       <h2>Proofs for any number of nodes</h2>
       <JobState {...state} what="Prove" />
       {proofs?.map((proof, position) => (
-        <section key={position}>
-          <h3>{titleOf(proof)}</h3>
-          {proof.refused ? <Refused {...proof.refused} /> : null}
-          <ul class="proofs">
-            {causesFirst(proof.properties).map((property) => (
-              <li key={property.name}>
-                <b>{property.name}</b>{' '}
-                <span
-                  class={`verdict ${property.verdict === 'proved' ? 'good' : property.verdict === 'violated' ? 'bad' : 'open'}`}
-                >
-                  {property.verdict}
-                </span>
-                {property.rests_on ? (
-                  <span class="quiet"> rests on {property.rests_on.join(', ')}</span>
-                ) : null}
-                {property.refused ? <Refused {...property.refused} /> : null}
-                {property.violation ? (
-                  <div class="induction">
-                    {property.violation.broken?.map((step) => (
-                      <p key={step}>Broken {step}</p>
-                    ))}
-                    <p class="quiet">
-                      This step breaks the induction. The world before it may be unreachable; if so, add an
-                      invariant that excludes that world.
-                    </p>
-                    <WorldLines
-                      title="Before"
-                      lines={property.violation.before}
-                      other={property.violation.after}
-                    />
-                    <p class="arrow">{property.violation.step}</p>
-                    <WorldLines
-                      title="After"
-                      lines={property.violation.after}
-                      other={property.violation.before}
-                    />
-                  </div>
-                ) : null}
-              </li>
-            ))}
-          </ul>
-          {proof.found.length > 0 ? (
-            <details>
-              <summary>
-                {proof.found.length === 1
-                  ? '1 supporting invariant was'
-                  : `${proof.found.length} supporting invariants were`}{' '}
-                found
-              </summary>
-              <pre>{proof.found.join('\n')}</pre>
-            </details>
-          ) : null}
-          {proof.notes.map((note) => (
-            <p class="quiet" key={note}>
-              {note}
-            </p>
-          ))}
-        </section>
+        <Section key={position} proof={proof} />
       ))}
     </main>
   );
 }
 
-/** A proof that has arguments holds only for these, so its title names them. */
-function titleOf(proof: Proofs['proofs'][number]): string {
-  const given = Object.entries(proof.arguments ?? {}).map(([name, value]) => `${name}: ${value}`);
-  const subject = given.length > 0 ? `${proof.system}(${given.join(', ')})` : proof.system;
-  return `${subject} under ${proof.network}`;
+function Section({ proof }: { proof: Proof }) {
+  const { found, basis, why_stopped } = proof;
+  const closing = [basis && `Proofs ${basis}.`, why_stopped && `Stopped early: ${why_stopped}.`];
+  return (
+    <section>
+      <h3>{titleOf(proof)}</h3>
+      {proof.refused ? <Refused {...proof.refused} /> : null}
+      <ul class="proofs">
+        {causesFirst(proof.properties).map((row) => (
+          <Row key={row.name} row={row} />
+        ))}
+      </ul>
+      {proof.runs.map((run) => (
+        <Counterexample key={run.property} {...run} />
+      ))}
+      {found.length > 0 ? (
+        <details>
+          <summary>
+            {found.length === 1 ? '1 supporting invariant was' : `${found.length} supporting invariants were`}{' '}
+            found
+          </summary>
+          <pre tabIndex={0}>{found.join('\n')}</pre>
+        </details>
+      ) : null}
+      {[...proof.notes, ...closing].map((note) =>
+        note ? (
+          <p class="quiet" key={note}>
+            <Prose text={note} />
+          </p>
+        ) : null,
+      )}
+    </section>
+  );
 }
 
-/** If some invariants only rest on others, those with a step come first. */
-function causesFirst(properties: Proofs['proofs'][number]['properties']): typeof properties {
-  if (!properties.some((property) => property.rests_on)) return properties;
-  return properties.toSorted((one, other) => Number(!one.violation) - Number(!other.violation));
+function Row({ row }: { row: ProofRow }) {
+  const { name, verdict, refused, violation } = row;
+  const remark: string | null = remarkOn(row);
+  return (
+    <li>
+      <b>{name}</b>{' '}
+      <span class={`verdict ${verdict === 'proved' ? 'good' : verdict === 'violated' ? 'bad' : 'open'}`}>
+        {verdict}
+      </span>
+      {remark ? (
+        <span class="quiet">
+          {' '}
+          <Prose text={remark} />
+        </span>
+      ) : null}
+      {refused ? <Refused {...refused} /> : null}
+      {violation && !row.unprovable ? <Induction violation={violation} /> : null}
+    </li>
+  );
 }
+
+/** What limits a verdict, other than a step that breaks the induction. */
+function remarkOn({ unprovable, rests_on, undecided, not_forwarded, states_only }: ProofRow): string | null {
+  if (unprovable) return `It is false ${IGNORED[unprovable.depends_on]}, as the run below shows.`;
+  if (rests_on) return `rests on ${rests_on.join(', ')}`;
+  if (undecided) return `Neither a proof nor a counterexample was found ${undecided.step}.`;
+  if (not_forwarded)
+    return `The transformer may lose, add or change an input or an output of its subject ${not_forwarded.step}.`;
+  return states_only ? 'for states only' : null;
+}
+
+function Counterexample({
+  property,
+  arguments: given,
+  text,
+}: {
+  property: string;
+  arguments: Named;
+  text: string;
+}) {
+  const instance: string = listed(given, ':');
+  return (
+    <div class="counterexample">
+      <h4>
+        {property} fails in a small instance{instance ? ' with ' : ''}
+        <Code text={instance} />
+      </h4>
+      <pre tabIndex={0}>{text}</pre>
+    </div>
+  );
+}
+
+/** A proof that has arguments holds only for these, so its title names them. */
+function titleOf({ system, arguments: given, network }: Proof): string {
+  const instance: string = listed(given, ':');
+  return `${instance ? `${system}(${instance})` : system} under ${network}`;
+}
+
+/** The rows with a step come first. */
+const causesFirst = (rows: ProofRow[]): ProofRow[] =>
+  rows.toSorted((one, other) => Number(!one.violation) - Number(!other.violation));
 
 function Refused({ file, line, what, instead }: Refusal) {
   return (
     <p class="quiet">
-      Not supported in proofs: {what} ({file}:{line}). {instead}
+      <Prose text={`Not supported in proofs: ${what} (${file}:${line}). ${instead ?? ''}`} />
     </p>
-  );
-}
-
-function WorldLines({ title, lines, other }: { title: string; lines: string[]; other: string[] }) {
-  return (
-    <div>
-      <h4>{title}</h4>
-      <ul>
-        {lines.map((line) => (
-          <li key={line} class={other.includes(line) ? '' : 'changed'}>
-            <code>{line}</code>
-          </li>
-        ))}
-      </ul>
-    </div>
   );
 }

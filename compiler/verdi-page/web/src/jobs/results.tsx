@@ -7,6 +7,7 @@ import { Causes } from './growth.tsx';
 import { type JobProps, JobState } from './job.tsx';
 import { count } from './numbers.ts';
 
+/** Each check and version of the program needs an instance of its own. */
 export function Results({
   check,
   open,
@@ -17,7 +18,7 @@ export function Results({
   // The search begins by itself, unless that would end another job.
   useEffect(() => {
     if (!state.job && !isBusy) state.start();
-  }, [check]);
+  }, []);
   const rows = rowsOf(state.job);
   const first = rows[0];
   return (

@@ -4,7 +4,7 @@ import { format } from '../address.ts';
 import type { Row } from '../api.ts';
 import { count } from '../jobs/numbers.ts';
 import type { ReportJson, Section, Verdict } from './engine/protocol.ts';
-import { Prose } from './prose.tsx';
+import { Prose } from '../source/prose.tsx';
 
 const counted = (number: number, noun: string) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
 

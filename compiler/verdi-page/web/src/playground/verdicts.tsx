@@ -2,7 +2,7 @@
 
 import { Live } from '../jobs/job.tsx';
 import type { Report } from './engine/protocol.ts';
-import { Prose } from './prose.tsx';
+import { Prose } from '../source/prose.tsx';
 import { ReportSection } from './section.tsx';
 
 function Introduction() {

@@ -1,13 +1,13 @@
 // Fetches the run that the address names, and the worlds at its cursor.
 
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { Address, Navigate } from '../address.ts';
-import { type Model, type Path, type Program, type View, ask } from '../api.ts';
+import type { Address } from '../address.ts';
+import { type Explanation, type Model, type Path, type Program, type View, ask } from '../api.ts';
+import { explanation } from './ending.ts';
 
 /** Everything that is shown for one position in a run. The parts always belong together, but may lag behind the address. */
 export interface Frame {
   model: Model;
-  title: string;
   version: number;
   /** The number of steps before the cursor. */
   at: number;
@@ -17,10 +17,26 @@ export interface Frame {
   now: View;
   /** The world one step earlier. */
   before: View | null;
+  /** What is wrong with the run or, if nothing is, with the last run of this model that failed. The two are compared. */
+  failure: Explanation | null;
 }
 
 /** Equal for equal models. */
-export const modelKey = ({ check, under, bounds }: Model): string => JSON.stringify([check, under, bounds]);
+export const modelKey = ({ check, under, bounds, clocks }: Model): string =>
+  JSON.stringify([check, under, bounds, clocks]);
+
+export const modelOf = ({ check, under, bounds, clocks }: Address): Model => ({
+  check: check ?? 0,
+  under,
+  bounds,
+  clocks,
+});
+
+/** Whether a frame has the run that an address names in a program. */
+export const isFrameOf = ({ version, model, run }: Frame, program: Program, address: Address): boolean =>
+  version === program.version &&
+  modelKey(model) === modelKey(modelOf(address)) &&
+  run.path.join() === (address.path ?? []).join();
 
 /** Fetches a frame. Views of the previous frame are reused, so moving by one step needs one request. */
 async function frameOf(
@@ -30,10 +46,9 @@ async function frameOf(
   at: number,
   previous: Frame | null,
 ): Promise<Frame> {
-  const known =
-    previous?.version === program.version && modelKey(previous.model) === modelKey(model)
-      ? [previous.run, previous.now, previous.before]
-      : [];
+  const earlier: Frame | null =
+    previous?.version === program.version && modelKey(previous.model) === modelKey(model) ? previous : null;
+  const known = earlier ? [earlier.run, earlier.now, earlier.before] : [];
   const view = (steps: Path) =>
     known.find((view) => view?.path.join() === steps.join()) ?? ask('walk', { ...model, path: steps });
   const [run, now, before] = await Promise.all([
@@ -43,67 +58,41 @@ async function frameOf(
   ]);
   return {
     model,
-    title: program.checks[model.check]?.title ?? '',
     version: program.version,
     at,
     run,
     now: now ?? run,
     before,
+    failure: explanation(run) ?? earlier?.failure ?? null,
   };
 }
 
-/**
- * The frame for an address. When the program changes, the same steps may get other numbers, and the address is rewritten. `lost` is then the
- * number of the first step that is no longer possible.
- */
+/** The frame for an address. While there is no `program` whose numbers the address has, the last frame stays. */
 export function useWalk(
   program: Program | null,
   address: Address,
-  replace: Navigate,
   fail: (error: Error | null) => void,
-) {
+): Frame | null {
   const [frame, setFrame] = useState<Frame | null>(null);
-  const [lost, setLost] = useState<{ step: number; steps: string } | null>(null);
   const last = useRef<Frame | null>(null);
-  const model: Model = { check: address.check ?? 0, under: address.under, bounds: address.bounds };
+  const model: Model = modelOf(address);
   const path = address.path ?? [];
   const at = address.at ?? path.length;
-  const steps = path.join();
 
   useEffect(() => {
     if (!program || program.errors || program.checks.length === 0) return;
     let current = true;
-    const show = async () => {
-      const old = last.current;
-      const same = program.checks.findIndex(({ title }) => title === old?.title);
-      if (
-        old &&
-        old.version !== program.version &&
-        modelKey(old.model) === modelKey(model) &&
-        old.run.path.join() === steps &&
-        same >= 0
-      ) {
-        const now = await ask('path', { ...model, check: same, steps: old.run.steps });
-        if (!current) return;
-        setLost(
-          now.path.length < path.length
-            ? { step: now.path.length + 1 - old.run.uncounted, steps: now.path.join() }
-            : null,
-        );
-        if (same !== model.check || now.path.join() !== steps)
-          return replace({ check: same, path: now.path });
-      }
-      const frame = await frameOf(program, model, path, at, old);
+    const show = (frame: Frame) => {
       if (!current) return;
       last.current = frame;
       setFrame(frame);
       fail(null);
     };
-    show().catch((error: Error) => current && fail(error));
+    frameOf(program, model, path, at, last.current).then(show, (error: Error) => current && fail(error));
     return () => {
       current = false;
     };
-  }, [program, modelKey(model), steps, at]);
+  }, [program, modelKey(model), path.join(), at]);
 
-  return { frame, lost: lost?.steps === steps ? lost.step : null };
+  return frame;
 }

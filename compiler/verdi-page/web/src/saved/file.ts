@@ -8,8 +8,6 @@ import { evaluateAlong } from './evaluate.ts';
 export interface Saved {
   program: Program;
   run: Run;
-  /** The argument of `--clocks`. */
-  clocks: string | null;
   /** The view of the whole run. */
   view: View;
   /** For each world, what that view does not have. `why` explains the properties that are false, by name. */

@@ -15,11 +15,10 @@ interface ListingProps {
 function Listing({ file, handler, coverage }: ListingProps) {
   const covered = coverage?.files.find((covered) => covered.file === file.name);
   const ran = new Map(covered?.lines.map(({ line, ran }) => [line, ran]));
-  const never = new Set(covered?.never.map(({ line }) => line));
   const items = linesOf(file.text).map((text, at) => {
     const runs = ran.get(at + 1);
     return (
-      <div key={at} class={runs === 0 || never.has(at + 1) ? 'line never' : 'line'} data-number={at + 1}>
+      <div key={at} class={runs === 0 ? 'line never' : 'line'} data-number={at + 1}>
         {coverage ? <span class="runs">{runs ? runs.toLocaleString('en') : ''}</span> : null}
         <Code text={text} />
       </div>
@@ -39,6 +38,15 @@ function caption(step: Step | undefined, handler: Lines | null): string {
   if (!step) return '';
   if (handler) return `${handler.file.split(/[\\/]/).at(-1)}:${handler.first}`;
   return 'No handler ran in this step';
+}
+
+/** What the numbers and colours of the lines mean. */
+export function coverageNote(coverage: Coverage | undefined): string {
+  if (!coverage) return 'Run the check under “Results” to see which lines run.';
+  const numbers: string = 'Numbers show how often a line ran in the last search.';
+  return coverage.partial.length > 0
+    ? `${numbers} That search is incomplete, so red lines might still run.`
+    : `${numbers} Red lines never ran.`;
 }
 
 interface SourceProps {

@@ -42,11 +42,14 @@ function nodeTable(kind: string, nodes: Node[], worlds: Worlds): Table {
     nodes.map(({ name }) => world?.nodes.find((node) => node.name === name));
   const before = within(worlds.before);
   const all = [...nodes, ...before, ...within(worlds.last)].filter((node) => node !== undefined);
-  const rows = (nodes[0]?.fields ?? []).map(({ name, durability }): TableRow => ({
+  const isInitial = (name: string): boolean => all.every((node) => fieldOf(node, name)?.first ?? true);
+  // What a service keeps to itself matters only while it holds something for a client.
+  const fields = (nodes[0]?.fields ?? []).filter(({ name, is_internal }) => !is_internal || !isInitial(name));
+  const rows = fields.map(({ name, durability }): TableRow => ({
     name,
     modifier: durability === 'volatile' ? null : durability,
     cells: nodes.map((node, at) => cell(text(fieldOf(before[at], name)), text(fieldOf(node, name)) ?? '')),
-    initial: all.every((node) => fieldOf(node, name)?.first ?? true),
+    initial: isInitial(name),
   }));
   if (all.some((node) => node.timers.length > 0)) {
     rows.push({

@@ -2,7 +2,7 @@
 
 import type { TransactionSpec } from '@codemirror/state';
 import type { Diagnostic } from '../engine/protocol.ts';
-import { Prose } from '../prose.tsx';
+import { Prose } from '../../source/prose.tsx';
 import type { Diagnosis } from './diagnosis.ts';
 
 const LOOKS = { error: 'bad', warning: 'open', note: 'quiet' };
