@@ -129,7 +129,7 @@ pub mod services {
         ("bury", "members that are expelled from"),
         ("stall", "stalls of"),
         ("recover", "the end of a stall of"),
-        ("reverse_tags", "tags in another order at"),
+        ("reverse_tags", "tags that do not rise at"),
         ("catch_up", "caches that catch up with"),
         ("stay_behind", "caches that lag behind"),
     ];

@@ -77,7 +77,22 @@ impl Rules {
         };
         let text = |text: std::ffi::OsString| text.to_string_lossy().into_owned();
         let secrets = Secrets::new(std::env::vars_os().map(|(name, value)| (text(name), text(value))));
-        Self { nodes: program.nodes.values().map(node).collect(), parameters, secrets }
+        let mut rules = Self { nodes: program.nodes.values().map(node).collect(), parameters, secrets };
+
+        let requests = Vec::from_iter(rules.processes().flat_map(|node| rules.requests(node)));
+        for value in requests.iter().flat_map(Filled::variables).filter_map(std::env::var_os) {
+            rules.secrets.add(&text(value));
+        }
+        rules
+    }
+
+    /// The requests that the driver may send to a process.
+    pub(crate) fn requests(&self, node: NodeId) -> Vec<Filled> {
+        let mapped = &self.nodes[node].mapped;
+        let others = mapped.timeouts.iter().chain(&mapped.states).map(|(_, request)| request);
+        let inputs = mapped.inputs.iter().map(|rule| &rule.line);
+        let all = mapped.start.iter().chain(&mapped.resets).chain(inputs).chain(others);
+        all.map(|request| self.scope(node).fill(request)).collect()
     }
 
     pub(crate) fn name(&self, node: NodeId) -> &str {

@@ -206,11 +206,8 @@ impl Subject<'_> {
 
 fn refuse_unset_variables(rules: &Rules) -> anyhow::Result<()> {
     for node in rules.processes() {
-        let mapped = &rules.nodes[node].mapped;
-        let others = mapped.timeouts.iter().chain(&mapped.states).map(|(_, request)| request);
-        let inputs = mapped.inputs.iter().map(|rule| &rule.line);
-        for request in mapped.start.iter().chain(&mapped.resets).chain(inputs).chain(others) {
-            if let Some(name) = rules.scope(node).fill(request).unset_variable() {
+        for request in rules.requests(node) {
+            if let Some(name) = request.unset_variable() {
                 bail!(
                     "a request to `{}` reads `{name}`, which is not set; set it, or give a default: `${{{name}:-value}}`",
                     rules.name(node)

@@ -102,6 +102,9 @@ fn differences(findings: &Findings, report: &CheckReport) -> Vec<String> {
             found.push(format!("{what}: {here} by the interpreter, {there} by verdic"));
         }
     };
+    // Only a check that expects a runtime error has verdicts beside it.
+    let is_cut_short = findings.has_error_horizon
+        && report.rows.iter().any(|row| row.property == "no_fault" && !row.expected);
     for (at, answer) in findings.answers.iter().enumerate().filter(|(_, answer)| answer.is_supported) {
         let before = findings.namesakes_before(at, answer);
         let mut rows = report.rows.iter().filter(|row| is_named(row, &answer.name));
@@ -118,7 +121,11 @@ fn differences(findings: &Findings, report: &CheckReport) -> Vec<String> {
         if row.is_some_and(|row| row.time_stops) && answer.found.is_none() {
             continue;
         }
-        differ(&answer.name, findings.verdict(answer), row.map_or("nothing".to_owned(), shown));
+        let mut verdict = findings.verdict(answer);
+        if is_cut_short && (verdict == "bounded" || verdict == "unreached") {
+            verdict = "inconclusive".to_owned();
+        }
+        differ(&answer.name, verdict, row.map_or("nothing".to_owned(), shown));
     }
     let fault = report.rows.iter().find(|row| row.property == "no_fault" && row.trace.is_some());
     let steps: BTreeSet<usize> = fault.filter(|row| !row.time_stops).map(steps_of).into_iter().collect();

@@ -26,8 +26,8 @@ impl Failure<'_> {
             format!("to test for an entry, write `if {map}.get({key}) is Some({name}) {{ … }}`")
         } else if self.word(1).starts_with("err") {
             format!(
-                "there are no error values: write `let {name} = {value}`. If a call may get no answer, add \
-                 `within 1s`, which makes the answer an `Option`"
+                "there are no error values: write `let {name} = {value}`. A statement in a transaction answers \
+                 `Ok(value)` or `Aborted`. For a timeout, add `within 1s`, which makes the answer an `Option`"
             )
         } else {
             format!("to take a tuple apart, write `let ({names}) = {value}`")
@@ -42,11 +42,18 @@ impl Failure<'_> {
         let span = self.span_between(question, self.tokens.len().min(self.at + 1));
         match self.tok(0)? {
             Tok::Question => {
-                let (value, to) = (self.between(from, question), self.end_of(self.at));
-                let value = if value.starts_with("await ") { format!("({value})") } else { value };
-                let fixed = format!("{value}.or({})", self.between(self.at + 1, to));
                 let error =
                     Diagnostic::error(V0119, span, "the default of an `Option` is given with `.or(…)`");
+                let (value, to) = (self.between(from, question), self.end_of(self.at));
+
+                // Where the default ends is not clear before a block or another condition.
+                let goes_on =
+                    |t: &Spanned| matches!(t.1, Tok::LBrace | Tok::AndAnd | Tok::OrOr | Tok::Question);
+                if from >= question || to <= self.at + 1 || self.tokens[self.at + 1..to].iter().any(goes_on) {
+                    return Some(error.note("for `a ?? b`, write `a.or(b)`"));
+                }
+                let value = if value.starts_with("await ") { format!("({value})") } else { value };
+                let fixed = format!("{value}.or({})", self.between(self.at + 1, to));
                 Some(error.fix(format!("write `{fixed}`"), self.span_between(from, to), fixed))
             }
             Tok::Dot => {

@@ -153,7 +153,9 @@ impl Failure<'_> {
                     | Tok::Minus
             )
         );
-        begins && self.tokens[self.line.start].1 != Tok::KwType
+        let is_argument = before == Some(Tok::Colon)
+            && brace.checked_sub(3).is_some_and(|at| matches!(self.tokens[at].1, Tok::LParen | Tok::Comma));
+        (begins || is_argument) && self.tokens[self.line.start].1 != Tok::KwType
     }
 
     /// The contents of braces as a set or map.

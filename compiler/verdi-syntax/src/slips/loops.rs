@@ -75,10 +75,15 @@ impl Failure<'_> {
 
         let is_block = |t: Spanned| matches!(t.1, Tok::LBrace | Tok::RParen);
         let increment = self.between(step + 1, self.next_at_level(step, is_block)?).replace(' ', "");
-        let is_by_one = increment.contains("++") || increment.ends_with("+=1") || increment.ends_with("+1");
+        let counter = self.between(name, name + 1);
+        let is_by_one =
+            ["@++", "++@", "@+=1", "@=@+1"].iter().any(|it| it.replace('@', &counter) == increment);
+        let has_one_test = self.between(test + 1, sign) == counter
+            && !self.tokens[sign..step].iter().any(|t| matches!(t.1, Tok::AndAnd | Tok::OrOr));
+
         let range = if self.tokens[sign].1 == Tok::Lt { ".." } else { "..=" };
         let (from, to) = (self.between(begin + 1, test), self.between(sign + 1, step));
-        (is_by_one && begin < test).then(|| format!("{} in {from}{range}{to}", self.between(name, name + 1)))
+        (is_by_one && has_one_test && begin < test).then(|| format!("{counter} in {from}{range}{to}"))
     }
 
     /// `for _, x := range xs`. What the other forms mean depends on the type of `xs`.

@@ -90,7 +90,7 @@ impl Failure<'_> {
             (Tok::Not, _) => {
                 return Some(Diagnostic::error(V0119, span, "`not` occurs only in `not in`"));
             }
-            (Tok::LineEnd | Tok::RBrace | Tok::RParen, _) => return self.counting(),
+            (Tok::LineEnd | Tok::RBrace | Tok::RParen, _) => return self.counting(self.at),
             (Tok::PlusPlus, _) if self.at == self.line.start => {
                 let end = self.end_of(self.at);
                 let place = self.between(self.at + 1, end);
@@ -116,7 +116,12 @@ impl Failure<'_> {
                     "declare it with `fn name(x: int): int { … }`, or pass `fn(x) { … }` as an argument",
                 ));
             }
-            _ => return None,
+            // After `n--`, the first word of the next line is read as an operand.
+            _ => {
+                let word = self.at.checked_sub(1)?;
+                let gap = self.text.get(self.token(-2)?.2 as usize..self.tokens[word].0 as usize)?;
+                return self.counting(word).filter(|_| gap.contains('\n'));
+            }
         };
         let message = format!("`{}` is written `{sign}`", self.word(0));
         Some(Diagnostic::error(V0119, span, message).fix(format!("write `{sign}`"), span, sign))
@@ -158,14 +163,14 @@ impl Failure<'_> {
         error.fix("write `!`", sign, "!")
     }
 
-    /// `n++` and `n--` at the end of a statement.
-    fn counting(&self) -> Option<Diagnostic> {
-        let (sign, from) = match (self.tok(-2)?, self.tok(-1)?) {
-            (_, Tok::PlusPlus) => ("+", self.at - 1),
-            (Tok::Minus, Tok::Minus) => ("-", self.at - 2),
+    /// `n++` and `n--` at the end of a statement, which is before the token at `end`.
+    fn counting(&self, end: usize) -> Option<Diagnostic> {
+        let (sign, from) = match &self.tokens[..end] {
+            [.., _, (_, Tok::PlusPlus, _)] => ("+", end - 1),
+            [.., (_, Tok::Minus, _), (_, Tok::Minus, _)] => ("-", end - 2),
             _ => return None,
         };
-        let span = self.span_between(from, self.at);
+        let span = self.span_between(from, end);
         let place = self.between(self.start_of(from), from);
         let error = Diagnostic::error(V0119, span, format!("`{sign}{sign}` does not change a variable"));
         Some(error.fix(format!("write `{place} := {place} {sign} 1`"), span, format!(" := {place} {sign} 1")))

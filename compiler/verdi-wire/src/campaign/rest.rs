@@ -29,7 +29,7 @@ impl Campaign<'_, '_> {
         sides.rest = (model.len().max(program.len()) > 1).then(|| Box::new(Rest { model, program }));
     }
 
-    /// The names of the rules for what a process sends if nothing is held.
+    /// The names of the rules for what a process sends if nothing is held. `…` says that it has not finished.
     fn remaining_requests(&mut self, process: NodeId) -> Result<Vec<String>, Halt> {
         self.network.hub.passed.clear();
         self.network.release_all()?;
@@ -43,6 +43,10 @@ impl Campaign<'_, '_> {
         let own = self.network.hub.passed.drain(..).filter(|it| it.asker == process);
         let names =
             own.filter_map(|it| Some(self.rules.nodes[it.service].calls[it.rule?].source.name.to_string()));
-        Ok(names.take(REQUESTS_MAX).collect())
+        let mut names = Vec::from_iter(names.take(REQUESTS_MAX));
+        if names.len() == REQUESTS_MAX || !is_worker && self.network.owes_response(process) {
+            names.push("…".to_owned());
+        }
+        Ok(names)
     }
 }

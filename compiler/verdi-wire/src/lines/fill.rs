@@ -230,6 +230,11 @@ impl Filled {
         filled
     }
 
+    /// The name of each `${NAME}`.
+    pub(crate) fn variables(&self) -> impl Iterator<Item = &str> {
+        braced_variables(&self.text).into_iter().map(|(_, name)| name)
+    }
+
     /// The first `${NAME}` that is not set, and has no default.
     pub(crate) fn unset_variable(&self) -> Option<&str> {
         let is_unset = |place: &Range<usize>| !with_variables(&self.text[place.clone()]).1.is_empty();

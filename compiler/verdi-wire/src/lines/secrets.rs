@@ -3,6 +3,7 @@
 //! These are heuristics. Reports do not rest on them, because they show only what the rules name.
 
 use super::values::{Value, is_trivial};
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use std::ops::Range;
 
 /// The parts of names that suggest a secret.
@@ -46,6 +47,9 @@ const SHORT_VARIABLE_MAX: usize = 8;
 
 const PATH_TOKEN_MIN: usize = 20;
 
+/// What is encoded in a part of a URL.
+const IN_COMPONENTS: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
+
 /// The values of the environment, which the processes inherit.
 pub(crate) struct Secrets {
     /// Each with whether it is a plain word in a variable with a harmless name, such as the name of a user.
@@ -72,6 +76,19 @@ impl Secrets {
         }
         variables.retain(|(value, _)| value.len() >= SECRET_VARIABLE_MIN && !is_trivial(value));
         Self { variables }
+    }
+
+    /// Adds the value of a variable that a request reads, in the forms in which a program may pass it on.
+    pub(crate) fn add(&mut self, value: &str) {
+        if value.len() < SECRET_VARIABLE_MIN || is_trivial(value) {
+            return;
+        }
+
+        let in_url = utf8_percent_encode(value, IN_COMPONENTS).to_string();
+        let in_json = value.replace('\\', "\\\\").replace('"', "\\\"");
+        let forms =
+            [value.to_owned(), in_url.replace("%20", "+"), in_url, in_json, value.replace('\'', "''")];
+        self.variables.extend(forms.map(|form| (form, false)));
     }
 
     /// Whether a text contains the value of a variable that is more than a plain word.
@@ -239,6 +256,15 @@ mod tests {
             ("KeyError: 'author'", "KeyError: 'author'"),
         ] {
             assert_eq!(secrets.scrub(text), expected);
+        }
+    }
+
+    #[test]
+    fn what_a_request_reads_is_secret_in_every_encoding() {
+        let mut secrets = Secrets::new(std::iter::empty());
+        secrets.add("it's a \"word\"");
+        for form in [r#"it's a "word""#, r#"it's a \"word\""#, r#"it''s a "word""#, "it%27s+a+%22word%22"] {
+            assert_eq!(secrets.scrub(&format!("GET {form}")), "GET …");
         }
     }
 }

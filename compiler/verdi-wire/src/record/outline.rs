@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use verdi_core::ColdSort;
 use verdi_diagnostics::Span;
-use verdi_hir::hir::{CheckOrigin, Members, Ty};
+use verdi_hir::hir::{CheckOrigin, Members, PatternKind, Ty};
 use verdi_syntax::ast::{Item, MappedNode, MappingRuleKind};
 
 const HEADER: &str = "\
@@ -40,7 +40,8 @@ pub(super) struct Outline<'s> {
 type Edits = Vec<(Range<usize>, String)>;
 
 impl<'s> Outline<'s> {
-    /// `None` if the user has begun to write the model, or if that is in another file than its program.
+    /// `None` if the user has begun to write the model, if that is in another file than its program, or if an
+    /// input cannot have the value that a recording sends.
     pub(super) fn of(subject: Subject<'s>) -> Option<Self> {
         let Subject { session, mapping, .. } = subject;
         let system = &session.program.systems[mapping.system];
@@ -48,7 +49,11 @@ impl<'s> Outline<'s> {
         let is_empty = members.kinds.values().all(|kind| kind.fields.is_empty() && kind.handlers.is_empty());
         let has_events =
             !members.calls.is_empty() || !members.outputs.is_empty() || !members.timers.is_empty();
-        if !is_empty || has_events || system.span.file != mapping.span.file {
+        let mut types = members.inputs.iter().flat_map(|input| &input.fields).map(|(_, ty)| ty);
+        let mut patterns = mapping.kinds.iter().flat_map(|kind| &kind.inputs).flat_map(|rule| &rule.fields);
+        let takes_samples = types.all(|ty| matches!(ty, Ty::Int | Ty::Str))
+            && patterns.all(|it| matches!(it.kind, PatternKind::Bind(_) | PatternKind::Wildcard));
+        if !is_empty || has_events || !takes_samples || system.span.file != mapping.span.file {
             return None;
         }
 
@@ -104,7 +109,10 @@ impl<'s> Outline<'s> {
         let Subject { mapping, check, .. } = self.subject;
         let is_replaced = check.origin == CheckOrigin::Written && check.span.file == mapping.span.file;
         edits.push((range(mapping.span).end..range(mapping.span).end, checks.collect()));
-        edits.extend(is_replaced.then(|| (range(check.span), String::new())));
+        if is_replaced {
+            let comment = self.text[range(check.span)].replace('\n', "\n// ");
+            edits.push((range(check.span), format!("// {comment}\n")));
+        }
 
         let mut text = self.text.trim_start_matches('\u{feff}').to_owned();
         let shift = self.text.len() - text.len();
@@ -149,11 +157,8 @@ impl<'s> Outline<'s> {
         clauses.extend(has_others.then(|| format!("only {input}")));
         for (label, ty) in self.members.inputs.iter().filter(|it| it.name == input).flat_map(|it| &it.fields)
         {
-            match ty {
-                Ty::Int => clauses.push(format!("domain {input}.{label} = [1]")),
-                Ty::Str => clauses.push(format!("domain {input}.{label} = [\"1\"]")),
-                _ => {}
-            }
+            let sample = if *ty == Ty::Str { "\"1\"" } else { "1" };
+            clauses.push(format!("domain {input}.{label} = [{sample}]"));
         }
         clauses.push(
             "bound packets <= 1  // One request after the other, as recorded. This hides every race."

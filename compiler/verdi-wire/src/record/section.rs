@@ -19,7 +19,7 @@ pub(super) struct Section {
     pub(super) title: String,
     /// The request of the driver, or nothing.
     pub(super) stimulus: String,
-    /// That request as it was sent, without its headers.
+    /// That request without its headers. It has the names of variables, not their values.
     pub(super) sent: String,
     /// The calls of the model on a run without faults.
     pub(super) expected: Vec<Call>,
@@ -68,11 +68,10 @@ pub(super) struct Entry {
 impl Section {
     /// A section that lists each kind of request once.
     pub(super) fn new(title: String, request: Option<&Filled>, expected: Vec<Call>) -> Self {
-        let sent = request.map(|it| it.message(2)).map(|it| format!("{} {}", it.head, it.body));
         Self {
             title,
             stimulus: request.map(Filled::plain).unwrap_or_default(),
-            sent: sent.unwrap_or_default(),
+            sent: request.map(Filled::without_headers).unwrap_or_default(),
             expected,
             entries: Vec::new(),
             places: Vec::new(),

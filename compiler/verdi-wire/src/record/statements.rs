@@ -18,7 +18,7 @@ const CATALOG: [&str; 8] = [
     "information_schema",
     "current_schema",
     "set_config",
-    "version(",
+    " version(",
 ];
 
 /// What a request is to the transaction of its connection.
@@ -81,7 +81,6 @@ pub(super) fn input_name(request: &str) -> String {
 /// A name for the output of a response.
 pub(super) fn output_name(status: &str) -> String {
     let name = match status {
-        "200" | "204" => "Done",
         "201" => "Created",
         "202" => "Accepted",
         "400" | "422" => "Invalid",
@@ -89,6 +88,7 @@ pub(super) fn output_name(status: &str) -> String {
         "404" | "410" => "NotFound",
         "409" | "412" => "Conflict",
         "429" => "Throttled",
+        _ if status.starts_with('2') => "Done",
         _ if status.starts_with('3') => "Redirected",
         _ if status.starts_with('4') => "Rejected",
         _ => "Failed",
@@ -146,10 +146,13 @@ mod tests {
 
     #[test]
     fn what_a_pool_sends_is_no_part_of_a_model() {
-        for line in ["SELECT 1", "select pg_catalog.version()", "SET TIME ZONE 'UTC'", ""] {
+        for line in ["SELECT 1", "select pg_catalog.version()", "SELECT version()", "SET TIME ZONE 'UTC'", ""]
+        {
             assert!(part(Protocol::Postgres, line) == Part::Setup, "{line}");
         }
-        for line in ["SELECT pg_advisory_lock(1)", "ROLLBACK TO a", "SELECT 1 FROM users"] {
+        for line in
+            ["SELECT pg_advisory_lock(1)", "ROLLBACK TO a", "SELECT next_version(1)", "SELECT 1 FROM users"]
+        {
             assert!(part(Protocol::Postgres, line) == Part::Data, "{line}");
         }
     }

@@ -43,7 +43,7 @@ pub(super) fn render(sections: &[Section], rules: &Rules) -> String {
     out
 }
 
-/// The requests as they were sent, if every response is an error.
+/// The requests, if every response is an error.
 fn refusals(sections: &[Section], rules: &Rules) -> Option<String> {
     let mut text = " Each request was refused:\n".to_owned();
     let mut has_any = false;
@@ -56,7 +56,7 @@ fn refusals(sections: &[Section], rules: &Rules) -> Option<String> {
 
         let sent = rules.secrets.scrub(section.sent.trim_end()).replace(char::is_control, " ");
         text += &format!("//   {sent} → {}\n", Vec::from_iter(statuses).join(", "));
-        if sent.contains('$') {
+        if sent.replace("${", "").contains('$') {
             text += "//   A path or a body reads the environment only with braces: `${NAME}`.\n";
         }
         has_any = true;

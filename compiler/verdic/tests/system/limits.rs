@@ -306,7 +306,7 @@ fn a_search_without_progress_only_reports_its_result() {
     let ended =
         start(Some("slow"), &Folder::new(), &["--time", "2", "--no-progress"]).end_within(HANG_TIMEOUT);
     assert_eq!((ended.code, &*ended.err), (3, ""));
-    assert!(ended.out.contains("there is no bound on `input`"), "{}", ended.out);
+    assert!(ended.out.contains("`input` can happen again"), "{}", ended.out);
 }
 
 #[test]

@@ -98,6 +98,11 @@ impl BodyChecker<'_, '_> {
         let Some(kind) = self.env.kind.filter(|_| is_declared && self.is_at_node()) else { return };
         let Some((field, ..)) = self.checker.field_named(self.env.owner, kind, &local.name) else { return };
 
+        // Only a property, which names the node too, would miss the change.
+        if !self.checker.sources[self.env.module].text.contains(&format!(".{}", local.name)) {
+            return;
+        }
+
         let message =
             format!("this new variable hides the field `{}`, which nothing ever changes", local.name);
         let warning = Diagnostic::warning(codes::V0614, local.span, message)

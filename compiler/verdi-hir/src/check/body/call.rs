@@ -35,6 +35,12 @@ impl BodyChecker<'_, '_> {
             }
             ast::ExprKind::Field(receiver, name) => self.call_member(span, receiver, name, args, hint),
             ast::ExprKind::Error => error(span),
+            ast::ExprKind::List(elements) if elements.is_empty() => {
+                let report =
+                    Diagnostic::error(codes::V0309, callee.span, "an invariant already means \"always\"");
+                self.report(report.fix("remove `[]`", callee.span, ""));
+                error(span)
+            }
             _ => {
                 self.expr(callee, None);
                 self.error(

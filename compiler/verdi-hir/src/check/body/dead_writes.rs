@@ -94,7 +94,9 @@ impl BodyChecker<'_, '_> {
                 kind: StmtKind::Let(Pattern { kind: PatternKind::Bind(it), .. }, value),
                 ..
             }) if *it == local => {
-                original = field_of(value);
+                // A changed copy of a whole record is a usual way to compute with it.
+                let is_record = matches!((&value.kind, &value.ty), (ExprKind::Field(_), Ty::Data(..)));
+                original = field_of(value).filter(|_| !is_record);
             }
             TreeNode::Stmt(Stmt { kind: StmtKind::Assign(place, _), .. })
                 if place.root == PlaceRoot::Local(local) && place.path.is_empty() =>

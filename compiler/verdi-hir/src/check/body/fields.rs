@@ -307,7 +307,17 @@ impl BodyChecker<'_, '_> {
         let operands = Operands { texts: vec![String::new()], form: self.form(ty), function: None };
         let meant =
             foreign_words::template(&name.text, &operands).and_then(|template| template.strip_prefix("$0."));
-        if is_method {
+        if let Ty::List(element) = ty
+            && matches!(**element, Ty::Kind(..))
+            && !is_method
+            && meant.is_none()
+        {
+            let (kind, field) = (self.show(element), &name.text);
+            report = report.note(format!(
+                "these are several nodes: write `{kind}[0].{field}`, `forall n in {kind}: … n.{field} …` or \
+                 `sum(n.{field} for n in {kind})`"
+            ));
+        } else if is_method {
             report = report.fix("it is a method: call it", name.span.after(), "()");
         } else if let Some(meant) = meant {
             report = report.fix(format!("write `{meant}`"), name.span, meant);

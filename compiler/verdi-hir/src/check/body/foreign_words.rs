@@ -142,6 +142,10 @@ const NOTES: &[(&[&str], &str)] = &[
         "a node reads its clock as `now`, and waits with `sleep 150ms` or with `timer t after 150ms` and `on timeout t`",
     ),
     (&["receive", "recv"], RECEIVE),
+    (
+        &["send", "tell", "emit", "broadcast"],
+        "write `send Message(…) to Node`, or `broadcast Message(…) to Nodes`",
+    ),
     (&["spawn"], SPAWN),
     (&["while"], LOOP),
     (&["waiting"], "only a property can read `waiting(n)`: a node counts its own handlers in a field"),

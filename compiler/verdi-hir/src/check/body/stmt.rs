@@ -118,8 +118,14 @@ impl BodyChecker<'_, '_> {
     }
 
     fn assign(&mut self, span: Span, place: &ast::Expr, e: &ast::Expr) -> StmtKind {
+        let reported = self.checker.diagnostics.len();
         let Some(target) = self.place(place) else {
-            self.expr(e, None);
+            let is_new = self.checker.diagnostics[reported..].iter().any(|it| it.code == codes::V0201);
+            let value = self.expr(e, None);
+            // It is meant as a declaration, so its uses are no further mistakes.
+            if let (ast::ExprKind::Name(name), true) = (&place.kind, is_new) {
+                self.declare(name, value.ty, true);
+            }
             return error_stmt(span);
         };
         let ty = target.ty.clone();

@@ -90,7 +90,7 @@ impl BodyChecker<'_, '_> {
 
     /// A property looks up a text that nothing else in the program has. `property` is its source.
     fn lone_key(&self, expr: &Expr, property: Span) -> Option<Diagnostic> {
-        let ExprKind::Op(Op::MapGet | Op::MapGetOr | Op::MapContains, operands) = &expr.kind else {
+        let ExprKind::Op(Op::MapGet | Op::MapGetOr, operands) = &expr.kind else {
             return None;
         };
         let (ExprKind::NodeField(..), ExprKind::Str(text)) = (&operands[0].kind, &operands[1].kind) else {
@@ -101,7 +101,7 @@ impl BodyChecker<'_, '_> {
         let count: usize = sources().map(|it| it.text.matches(literal).count()).sum();
         let is_lone =
             literal.starts_with('"') && count == self.checker.source_of(property).matches(literal).count();
-        let joins_texts = || sources().any(|it| it.text.contains("\" ++") || it.text.contains("++ \""));
+        let joins_texts = || sources().any(|it| it.text.contains("++"));
         (is_lone && self.env.context == Context::World && !joins_texts()).then(|| {
             Diagnostic::warning(codes::V0619, operands[1].span, format!("nothing else has the key {text:?}"))
                 .note("the map never has this entry, so the property does not test it. Write the key that the handlers use")
@@ -121,12 +121,13 @@ fn short_range(range: &Expr, text: &str, least: i64) -> Option<Diagnostic> {
     else {
         return None;
     };
-    if *from < least || from.checked_add(1) != Some(*to) {
+    if *from < least || !matches!(to.checked_sub(*from), Some(0 | 1)) || *to == 0 {
         return None;
     }
 
     let fixed = format!("{from}..={to}");
-    let warning = Diagnostic::warning(codes::V0617, range.span, format!("`{from}..{to}` has only {from}"));
+    let has = if from == to { "is empty".to_owned() } else { format!("has only {from}") };
+    let warning = Diagnostic::warning(codes::V0617, range.span, format!("`{from}..{to}` {has}"));
     let warning = warning.note(format!("a range excludes its end; for one value, write `[{from}]`"));
     Some(warning.fix(format!("to include {to}, write `{fixed}`"), range.span, fixed))
 }

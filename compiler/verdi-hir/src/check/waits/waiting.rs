@@ -484,7 +484,12 @@ impl BodyChecker<'_, '_> {
         let kind = self.checker.owner(self.env.owner).and_then(|scope| scope.kinds.get(&kind.text));
         let is_call =
             kind.is_some_and(|kind| self.checker.call_named(self.env.owner, *kind, &name.text).is_some());
-        if is_call {
+        if is_call && !self.is_at_node() {
+            let report = Diagnostic::error(codes::V0419, span, "only a handler or a proc can make a call");
+            self.report(report.note(
+                "a property reads the state of a node, such as `Db.rows.get(key)` or `Redis.entries.get(key)`",
+            ));
+        } else if is_call {
             let report = Diagnostic::error(
                 codes::V0419,
                 span,

@@ -105,6 +105,8 @@ fn the_offered_fixes_of_statements_give_the_right_verdict() {
         "free := free // 2",
         "free := free // limit",
         "for n in 1..2 { free := 2 - n }",
+        "for n in 1..1 { free := 1 - n }",
+        "free--\nassert free == 0",
         "choose n in 0..1; free := 1 - n",
         "free := 3; for _ in 1..limit { free -= 1 }",
         "if 1 > free // 2 {\nfree := 0\n}",
@@ -123,6 +125,8 @@ fn the_offered_fixes_of_declarations_give_the_right_verdict() {
         ("{Cache, Database,", "{Cache, Postgres,"),
         ("state queue: List<int>", "state queue: []int"),
         ("state owners: Map<int, int>", "state owners: map[int]int"),
+        ("initial: map[\"free\": 1]", "initial: {\"free\": 1}"),
+        ("Locker.free != 0", "[](Locker.free != 0)"),
         ("Hold(days: int)", "Hold(days int)"),
         ("Locker.free != 0", "free != 0"),
         ("Locker.free != 0", "always Locker.free != 0"),
@@ -181,7 +185,8 @@ fn the_advice_for_foreign_ideas_can_be_followed() {
         ("let job = <-jobs", "await until jobs is [job, ..]", "await until queue is [_, job]; free := job"),
         ("free := (await Office.Find)?.days", "is Some(x)", found),
         ("door, err := await Office.Find", "let door = await Office.Find", found),
-        ("door := await Office.Find", "let door = …", found),
+        ("Office.send(1)", "`send Message(…) to Node`", found),
+        ("door := await Office.Find; free := door.or(1)", "let door = …", found),
         (
             "let owner, ok = owners[1]",
             "owners.get(1) is Some(owner)",
@@ -242,6 +247,8 @@ fn the_advice_for_foreign_ideas_can_be_followed() {
     for (own, foreign, advice) in [
         ("List<int> = [1, 0]", "chan int", "a channel is a field"),
         ("List<int> = [1, 0]", "Mutex = []", "await until !locked"),
+        ("Locker.free != 0", "Redis.Get(\"n\") == None", "`Redis.entries.get(key)`"),
+        ("node Locker {", "node Locker[2] {", "these are several nodes"),
         ("under async", "under async; fair Open", "fair already"),
         (
             "Locker.free != 0",
@@ -280,4 +287,18 @@ fn a_warning_fails_a_run_that_denies_warnings() {
     assert_eq!(check(text, &["--deny-warnings"]).code, 1);
     assert_eq!(check(text, &["--deny-warnings", "--only-types", "--json"]).json()["exit_code"], 1);
     assert_eq!(check(&text.replace("unread", "_unread"), &["--deny-warnings"]).code, 0);
+}
+
+#[test]
+fn no_fix_changes_what_the_code_means() {
+    for statements in [
+        "for i := 0; i < 3 && free > 0; i++ { free := i }",
+        "for i := 0; i * 2 < 3; i++ { free := i }",
+        "for i := 0; i < 3; free++ { free := i }",
+        "if owners.get(1) ?? 0 > 0 && free > 0 { free := 0 }",
+    ] {
+        let report = check(&in_handler(statements), &[]);
+        let text = report.out + &report.err;
+        assert!(text.contains("V0119") && !text.contains("help:"), "{statements}\n{text}");
+    }
 }

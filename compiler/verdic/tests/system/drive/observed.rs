@@ -322,7 +322,7 @@ fn a_value_that_no_line_contains_is_named() {
         peer_rules: r#"call Ask(n) = "POST /ask" { Some(_) = "200 ...", None = "404" }"#,
         ..ASKING
     };
-    model.assert(0, &["✓ agrees", "an argument of `Peer.Ask`", "the answer of `Peer.Ask`"]);
+    model.assert(0, &["✓ agrees", "one of the arguments of `Peer.Ask`", "the answer of `Peer.Ask`"]);
 }
 
 #[test]

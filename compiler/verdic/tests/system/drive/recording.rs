@@ -171,13 +171,27 @@ fn the_example_of_the_skill_is_driven_from_its_folder() {
 
 #[test]
 #[ignore = "needs python, redis"]
-fn a_refused_request_is_shown_as_it_was_sent() {
+fn a_refused_request_is_shown_without_the_values_of_variables() {
     let stage = stage_of_skill();
     let outline = stage.folder.read("outline.verdi");
     stage.folder.file("outline.verdi", outline.replace("POST /claim", "PUT /${KIND}/$KIND"));
-    let shown = "No request reached Redis. Each request was refused: // PUT /spring/$KIND → 501";
+    let shown = "No request reached Redis. Each request was refused: // PUT /${KIND}/$KIND → 501";
     stage.assert("KIND=spring outline.verdi --record", 0, &[shown, "only with braces"]);
     stage.assert("outline.verdi --record", 2, &["reads `KIND`, which is not set"]);
+}
+
+#[test]
+#[ignore = "needs python, redis"]
+fn a_recording_keeps_the_check_of_an_outline_as_a_comment() {
+    let stage = stage_of_skill();
+    let outline = stage.folder.read("outline.verdi");
+    let system = outline.split("system ").nth(1).unwrap().split(' ').next().unwrap();
+    stage.folder.file("outline.verdi", format!("{outline}\ncheck \"mine\" {system} {{\n  under async\n}}\n"));
+    stage.assert(
+        "outline.verdi --record",
+        0,
+        &["// check \"mine\"", "// under async", "check \"two requests\""],
+    );
 }
 
 #[test]

@@ -15,7 +15,7 @@ use verdi_core::{
     TimerRole, Value,
 };
 use verdi_hir::hir::{self, ExprKind, Wait, WaitFor};
-use verdi_hir::known::services::FAULT_TIMERS;
+use verdi_hir::known::services::{FAULT_TIMERS, ROLLBACK};
 use verdi_hir::visit::{TreeNode, preorder};
 use verdi_machine::Milestone;
 
@@ -205,6 +205,12 @@ impl Gaps<'_> {
     fn of_wait(&self, span: Span, kind: KindId, wait: Wait) -> Option<(WaitGap, Option<Cause>)> {
         let program = self.program;
         if self.record.has_missed(Milestone::WaitBegan(span)) {
+            // A rollback is the answer to a fault, which has a note of its own.
+            let call = self.session.files.slice(span).split(['.', '(']).nth(1);
+            if call == Some(ROLLBACK) {
+                return None;
+            }
+
             // All handlers of a subject are one handler of its transformer, so all of them seem to have run.
             return program.transformed.is_none().then_some((WaitGap::NeverBegan, None));
         }
