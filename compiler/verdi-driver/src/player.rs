@@ -254,7 +254,7 @@ impl<'a> Player<'a> {
         for choice in &enabled {
             let chosen = choice.chosen(program).filter_map(|(ty, it)| match program.is_notice(ty) {
                 true => it.fields().first(),
-                false => Some(it).filter(|_| !program.is_hidden_ty(ty)),
+                false => (!program.is_hidden_ty(ty)).then_some(it),
             });
             let fits: Option<Value> = select.map(|func| value(func, choice.drawn(program))).transpose()?;
             if fits != Some(Value::Bool(false)) && chosen.take(wanted.len()).eq(&wanted) {

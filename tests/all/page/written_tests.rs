@@ -263,6 +263,48 @@ fn a_test_repeats_the_beginning_of_its_check_and_the_values_of_its_row() {
 }
 
 #[test]
+fn a_rule_whose_values_cannot_be_written_has_only_an_alternative() {
+    let explored = Explored::new(
+        "redirect",
+        r#"network astray {
+          packets: bag
+          fair rule deliver(p in packets) { packets.remove(p); deliver p }
+          rule redirect(p in packets, n in nodes) { packets.remove(p); packets.add(packet(p.src, n, p.body)) }
+        }
+        system S {
+          message Hello
+          node A[2] {
+            state is_greeted: bool = false
+            on start { if self.index == 0 { send Hello to self } }
+            on message Hello { is_greeted := true }
+          }
+          invariant private: !A[1].is_greeted
+        }
+        check "c" S { under astray }"#,
+    );
+    let runs: Vec<(String, Value)> = explored.runs(|_| true);
+    assert_eq!(
+        body(&explored, &runs[0].1),
+        ["redirect choosing alternative(2)", "deliver Hello from A[0] to A[1]", "expect !private"]
+    );
+}
+
+#[test]
+fn a_test_leaves_out_what_only_its_check_chooses() {
+    let explored = Explored::new(
+        "ordered",
+        r#"system S {
+          message First | Second
+          node A { on start { send First to B; send Second to B; send First to B } }
+          node B { on message First { }; on message Second { } }
+        }
+        check "c" S { under busy; ordered First, Second; bound duplicate <= 1 }"#,
+    );
+    let run: Value = explored.run_of(&["duplicate First from A to B choosing"]);
+    assert_eq!(body(&explored, &run), ["duplicate First from A to B"]);
+}
+
+#[test]
 fn a_test_expects_a_deadlock() {
     let explored = Explored::new(
         "stuck",

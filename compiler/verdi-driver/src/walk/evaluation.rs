@@ -50,7 +50,8 @@ impl Walkable {
         let run = self.follow(path)?;
         let if_unsettled: bool = property.kind.is_invariant();
         for (steps, whole) in evaluation["worlds"].as_array_mut().into_iter().flatten().enumerate() {
-            if !whole.is_null() && whole["value"] != if_unsettled.to_string() {
+            let value: Option<bool> = whole["value"].as_str().and_then(|it| it.parse().ok());
+            if !whole.is_null() && value != Some(if_unsettled) {
                 let truth: Option<bool> = self.truth_after(id, &run, steps);
                 *whole = truth.map(|it| with_settled(whole.take(), it, it != if_unsettled)).into();
             }

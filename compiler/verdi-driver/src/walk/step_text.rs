@@ -44,10 +44,12 @@ pub(super) struct Spelling {
     pub(super) firing: String,
     /// Such as ` choosing 1`. May be empty.
     pub(super) choosing: String,
+    /// Whether it has only the name of its rule, and so has to name an alternative.
+    pub(super) is_bare: bool,
 }
 
 /// The ways in which a test may write a step, from the most exact one on. The later ones leave out
-/// constructors that the test's file may be unable to name.
+/// values that the test's file may be unable to write.
 pub(super) fn spellings(program: &Program, choice: &Choice) -> Vec<Spelling> {
     let chosen: String = choosing(program, choice);
     let message: TyId = program.special.message;
@@ -56,12 +58,15 @@ pub(super) fn spellings(program: &Program, choice: &Choice) -> Vec<Spelling> {
     for depth in [usize::MAX, 2, 1, 0] {
         let firing: String = firing(program, choice, "from", &|body| pattern(program, message, body, depth));
         for choosing in [chosen.clone(), String::new()] {
-            let spelling = Spelling { firing: firing.clone(), choosing };
+            let spelling = Spelling { firing: firing.clone(), choosing, is_bare: false };
             if !all.contains(&spelling) {
                 all.push(spelling);
             }
         }
     }
+
+    let rule: String = rule_name(program, choice.rule).to_owned();
+    all.push(Spelling { firing: rule, choosing: String::new(), is_bare: true });
     all
 }
 

@@ -127,7 +127,7 @@ impl Walkable {
 
         let line = |step: &hir::TestStep| {
             let firing: String = one_line(self.session.files.slice(step.span));
-            Line::new(vec![Spelling { firing, choosing: String::new() }], None)
+            Line::new(vec![Spelling { firing, choosing: String::new(), is_bare: false }], None)
         };
         fired.map(line).collect()
     }

@@ -337,7 +337,7 @@ pub enum TestStepKind {
     Rule {
         /// The rule.
         rule: SmolStr,
-        /// One for each binder.
+        /// One for each binder, or none to match any.
         args: Vec<Code>,
     },
 }

@@ -72,7 +72,12 @@ impl Walkable {
                 numbers.resize(walk.trace().steps.len(), player.run().trace().len());
             }
 
-            let matching: Vec<Choice> = player.matching(step).map_err(impossible)?;
+            // A check may have choices that a test lacks, such as which of equal packets in a queue is meant.
+            let matching = player.matching(step).or_else(|_| {
+                line.forget_values();
+                player.matching(&lower::Step { choosing: Vec::new(), ..step.clone() })
+            });
+            let matching: Vec<Choice> = matching.map_err(impossible)?;
             let mut usual: Vec<&Choice> = matching.iter().collect();
             keep_oldest(machine.program(), &mut usual);
             let is_usual = |choice: &Choice| usual == [choice];
@@ -88,7 +93,7 @@ impl Walkable {
                 };
                 position = (0..all.len()).min_by_key(|it| distance(&all[*it])).unwrap_or_default();
             }
-            line.alternative = Some(position).filter(|_| !is_usual(&all[position]));
+            line.select(position, is_usual(&all[position]));
 
             // The last step may have a runtime error.
             if let Err(failure) = player.take(&all[position])

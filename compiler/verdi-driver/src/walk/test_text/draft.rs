@@ -26,20 +26,35 @@ pub(super) struct Line {
     spellings: Vec<Spelling>,
     /// The position of its step in the walk. `None` for a step of the test at whose end the check begins.
     pub(super) step: Option<usize>,
-    /// The position of the alternative that it has to name.
-    pub(super) alternative: Option<usize>,
+    /// The position of its step among those that it matches.
+    position: usize,
+    /// Whether it takes that step without naming it.
+    is_usual: bool,
 }
 
 impl Line {
     pub(super) fn new(spellings: Vec<Spelling>, step: Option<usize>) -> Self {
-        Self { spellings, step, alternative: None }
+        Self { spellings, step, position: 0, is_usual: true }
+    }
+
+    /// Makes the line take one of the steps that it matches.
+    pub(super) fn select(&mut self, position: usize, is_usual: bool) {
+        (self.position, self.is_usual) = (position, is_usual);
+    }
+
+    /// Leaves out the values after `choosing`.
+    pub(super) fn forget_values(&mut self) {
+        self.spellings[0].choosing.clear();
     }
 
     fn text(&self) -> String {
-        let Spelling { firing, choosing } = &self.spellings[0];
-        let Some(position) = self.alternative else { return format!("{firing}{choosing}") };
+        let Spelling { firing, choosing, is_bare } = &self.spellings[0];
+        if self.is_usual && !is_bare {
+            return format!("{firing}{choosing}");
+        }
+
         let joint: &str = if choosing.is_empty() { " choosing" } else { "," };
-        format!("{firing}{choosing}{joint} alternative({})", position + 1)
+        format!("{firing}{choosing}{joint} alternative({})", self.position + 1)
     }
 }
 

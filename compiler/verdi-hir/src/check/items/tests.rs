@@ -93,6 +93,8 @@ impl<'a> Checker<'a> {
             ));
             return None;
         }
+
+        let alternative: Option<usize> = step.choosing.last().and_then(|e| self.as_alternative(e));
         let kind = match &step.kind {
             ast::TestStepKind::Error | ast::TestStepKind::Clocks(_) => return None,
             ast::TestStepKind::Expect(e) => self.claim_step(scope, e).unwrap_or_else(|| {
@@ -105,10 +107,11 @@ impl<'a> Checker<'a> {
                 self.packet_step(scope, rule, (*is_answer, message), from, to)?
             }
             ast::TestStepKind::Timeout { timer, at } => self.timeout_step(scope, step.span, timer, at)?,
-            ast::TestStepKind::Rule { rule, args } => self.rule_step(scope, rule, args)?,
+            ast::TestStepKind::Rule { rule, args } => {
+                self.rule_step(scope, rule, args, alternative.is_some())?
+            }
         };
 
-        let alternative: Option<usize> = step.choosing.last().and_then(|e| self.as_alternative(e));
         let values: &[ast::Expr] = &step.choosing[..step.choosing.len() - usize::from(alternative.is_some())];
         let choosing = values.iter().map(|e| self.chosen(scope, e)).collect();
         Some(TestStep { span: step.span, kind, choosing, alternative })
@@ -287,18 +290,22 @@ impl<'a> Checker<'a> {
         None
     }
 
+    /// A step that `has_alternative` may leave out all values, and then matches every firing of its rule.
     fn rule_step(
         &mut self,
         scope: &CheckScope,
         name: &ast::Name,
         args: &[ast::Expr],
+        has_alternative: bool,
     ) -> Option<TestStepKind> {
         if name.text == "start" && args.is_empty() && self.rule_of(scope, "start").is_none() {
             return Some(TestStepKind::Start);
         }
 
         let rule = self.rule_named(scope, name, &[])?;
-        if rule.binders.len() != args.len() || rule.binders.iter().any(|(_, ty)| *ty == Ty::Invocation) {
+        let has_all: bool =
+            rule.binders.len() == args.len() && rule.binders.iter().all(|(_, ty)| *ty != Ty::Invocation);
+        if !(has_all || has_alternative && args.is_empty()) {
             let message = format!("the rule `{}` cannot be written this way", name.text);
             self.report(Diagnostic::error(codes::V0509, name.span, message).note(usage(&rule)));
             return None;
