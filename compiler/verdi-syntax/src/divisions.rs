@@ -1,4 +1,5 @@
-//! Python's `n // 2`, if it has made a comment of a bracket. The errors that follow would not name their cause.
+//! Python's `n // 2`, if it has made a comment of a bracket. The errors that follow would not name their
+//! cause.
 
 use verdi_diagnostics::codes::V0615;
 use verdi_diagnostics::{Diagnostic, FileId, Span};

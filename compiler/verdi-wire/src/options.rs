@@ -18,8 +18,8 @@ pub struct DriveOptions {
     pub bounds: Vec<BoundFlag>,
     /// Print a model of the program's requests; needs no check
     ///
-    /// If the nodes have only inputs, this prints a whole file. Otherwise it drafts the rules that your model lacks.
-    /// With `--time`, it drafts rules for the requests that you send yourself.
+    /// If the nodes have only inputs, this prints a whole file. Otherwise it drafts the rules that your model
+    /// lacks. With `--time`, it drafts rules for the requests that you send yourself.
     #[arg(long)]
     pub record: bool,
     /// Run for this many seconds; any time left goes to random runs

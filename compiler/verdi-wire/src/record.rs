@@ -141,8 +141,8 @@ impl Recording<'_, '_> {
         self.options.time.map_or(Ok(()), |time| self.listen(time))
     }
 
-    /// Records each request as the checks of a model send it: twice, with the first data, in processes that have
-    /// served it before. A request may need what an earlier one has made, so all are also sent in turn.
+    /// Records each request as the checks of a model send it: twice, with the first data, in processes that
+    /// have served it before. A request may need what an earlier one has made, so all are also sent in turn.
     fn send_for_model(&mut self) -> Result<(), Halt> {
         let rules = self.rules;
         let mut all = Vec::new();
@@ -156,19 +156,31 @@ impl Recording<'_, '_> {
             }
         }
 
-        for (section, first, line) in all.iter().copied() {
-            for node in rules.processes().filter(|node| rules.first_of_kind(*node) == first) {
-                self.send_rounds(section, node, &sample(rules, node, line), 1)?;
-                self.sections[section].cold_rounds += 1;
-                self.network.reset(&Restart::default())?;
-            }
-        }
+        // A second start shows the values that belong to one process, such as its id.
+        self.warm_up(&all)?;
+        let stale = rules.processes().filter(|node| rules.nodes[*node].listens()).collect();
+        self.network.reset(&Restart { stale, self_starting: Vec::new() })?;
+        self.warm_up(&all)?;
+
         for (section, node, line) in all.iter().copied() {
             self.send_rounds(section, node, &sample(rules, node, line), ROUNDS)?;
         }
         for (section, node, line) in all.into_iter().skip(1) {
             self.network.reset(&Restart::default())?;
             self.send_rounds(section, node, &sample(rules, node, line), ROUNDS)?;
+        }
+        Ok(())
+    }
+
+    /// Sends each request once to each process of its kind. A request has its section and the first of these.
+    fn warm_up(&mut self, requests: &[(usize, NodeId, &Vec<Piece>)]) -> Result<(), Halt> {
+        let rules = self.rules;
+        for (section, first, line) in requests.iter().copied() {
+            for node in rules.processes().filter(|node| rules.first_of_kind(*node) == first) {
+                self.send_rounds(section, node, &sample(rules, node, line), 1)?;
+                self.sections[section].cold_rounds += 1;
+                self.network.reset(&Restart::default())?;
+            }
         }
         Ok(())
     }

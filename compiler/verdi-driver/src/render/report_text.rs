@@ -53,8 +53,8 @@ pub fn check_text(report: &CheckReport, timed: bool, style: &Style) -> String {
     out
 }
 
-/// The notes of a report. Unless all are asked for, these are the ones that limit a verdict or give advice. If
-/// bounds are known that make the check a pass, the reasons for its size are not needed.
+/// The notes of a report. Unless all are asked for, these are the ones that limit a verdict or give advice.
+/// If bounds are known that make the check a pass, the reasons for its size are not needed.
 pub(super) fn shown_notes<'r>(report: &'r CheckReport, style: &Style) -> impl Iterator<Item = &'r Note> {
     let is_verbose = style.verbose;
     let has_bounds = report.notes.iter().any(Note::advises_bounds);

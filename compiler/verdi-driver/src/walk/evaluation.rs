@@ -59,8 +59,8 @@ impl Walkable {
         Ok(evaluation)
     }
 
-    /// Evaluates an expression along a path. It can read all that a property can, or be the name of a property. If
-    /// it has a mistake, the result is `{ "error": { "message", "notes" } }`.
+    /// Evaluates an expression along a path. It can read all that a property can, or be the name of a
+    /// property. If it has a mistake, the result is `{ "error": { "message", "notes" } }`.
     ///
     /// # Errors
     /// A step is not possible.

@@ -87,7 +87,8 @@ impl<'a> Lowering<'a> {
         Inputs { assumed, ..Inputs::new(values, callers.unwrap_or(1) as u32) }
     }
 
-    /// The domains of a check with their values, if all are written and have few numbers, strings or booleans.
+    /// The domains of a check with their values, if all are written and have few numbers, strings or
+    /// booleans.
     fn short_domains(
         &self,
         check: &hir::Check,

@@ -17,7 +17,8 @@ impl Failure<'_> {
             return None;
         }
 
-        let (name, names) = (self.between(first, self.at), self.between(first, sign));
+        let name = self.between(first, self.at);
+        let names = self.between(first, sign);
         let value = self.between(sign + 1, self.line.end);
         let entry = value.strip_suffix(']').and_then(|it| it.split_once('['));
         let note = if self.end_of(sign + 1) < self.line.end {
@@ -44,7 +45,8 @@ impl Failure<'_> {
             Tok::Question => {
                 let error =
                     Diagnostic::error(V0119, span, "the default of an `Option` is given with `.or(…)`");
-                let (value, to) = (self.between(from, question), self.end_of(self.at));
+                let value = self.between(from, question);
+                let to = self.end_of(self.at);
 
                 // Where the default ends is not clear before a block or another condition.
                 let goes_on =

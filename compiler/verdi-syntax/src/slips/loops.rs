@@ -30,14 +30,14 @@ impl Failure<'_> {
         {
             return Some(self.head_with_range(first, range, body));
         }
-        if let Some(fixed) = self.counted_head(first).filter(|_| before_body(&|t| t.1 == Tok::In).is_none()) {
-            return Some(self.other_head(first, body, Some(fixed)));
+        if before_body(&|t| self.slice(t) == ";").is_some() && before_body(&|t| t.1 == Tok::In).is_none() {
+            return Some(self.other_head(first, body, self.counted_head(first)));
         }
 
         match before_body(&|t| t.1 == Tok::In || self.slice(t) == "of") {
             Some(word) if self.tok(0)? == Tok::Comma && self.at < word => {
-                let (span, fixed) =
-                    (self.span_between(first, word), format!("({})", self.between(first, word)));
+                let span = self.span_between(first, word);
+                let fixed = format!("({})", self.between(first, word));
                 let error = Diagnostic::error(V0119, span, "the parts of a pair are named in parentheses");
                 Some(error.fix(format!("write `for {fixed} in …`"), span, fixed))
             }
@@ -82,7 +82,8 @@ impl Failure<'_> {
             && !self.tokens[sign..step].iter().any(|t| matches!(t.1, Tok::AndAnd | Tok::OrOr));
 
         let range = if self.tokens[sign].1 == Tok::Lt { ".." } else { "..=" };
-        let (from, to) = (self.between(begin + 1, test), self.between(sign + 1, step));
+        let from = self.between(begin + 1, test);
+        let to = self.between(sign + 1, step);
         (is_by_one && has_one_test && begin < test).then(|| format!("{counter} in {from}{range}{to}"))
     }
 

@@ -27,6 +27,7 @@ impl Failure<'_> {
                 }
             });
         }
+
         match self.tok(0)? {
             tok @ (Tok::ColonEq | Tok::EqEq) if self.expects("=") => Some(
                 Diagnostic::error(

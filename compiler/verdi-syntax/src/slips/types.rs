@@ -19,11 +19,13 @@ impl Failure<'_> {
             let error = Diagnostic::error(V0119, span, format!("this type is written `{fixed}`"));
             return Some(error.fix(format!("write `{fixed}`"), span, fixed));
         }
+
         let begins = here == Tok::LSquare && self.tok(-1) == Some(Tok::Colon) && !self.expects("[");
         let follows = self.tok(-1).is_some_and(Tok::is_word) && self.expects("<") && !self.expects("+");
         if !begins && !follows {
             return None;
         }
+
         let mut from = if begins { self.at } else { self.at - 1 };
         let name = self.between(from, self.at);
         let close = || self.close_of(self.at).map(|close| (close + 1, self.between(self.at + 1, close)));
@@ -48,6 +50,7 @@ impl Failure<'_> {
             }
             _ => return None,
         };
+
         let span = self.span_between(from, to);
         let message = match here {
             _ if from == self.at && !begins => "type arguments are written in `<…>`".to_owned(),

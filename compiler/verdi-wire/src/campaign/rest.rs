@@ -14,7 +14,8 @@ const FINISH_TIME: Duration = Duration::from_secs(1);
 const REQUESTS_MAX: usize = 30;
 
 impl Campaign<'_, '_> {
-    /// Lets the process of a difference finish, and adds what is left on both sides. No verdict depends on it.
+    /// Lets the process of a difference finish, and adds what is left on both sides. No verdict depends on
+    /// it.
     pub(super) fn add_rest(&mut self, record: &mut Record) {
         let path = record.attempted();
         let Err(Halt::Differs(sides)) = &mut record.end else { return };

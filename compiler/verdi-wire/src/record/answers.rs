@@ -45,8 +45,8 @@ pub(super) struct Answers {
 }
 
 impl Answers {
-    /// A number if the answers differ only in that. Otherwise a `bool` if one of two is negative, or else their
-    /// positions.
+    /// A number if the answers differ only in that. Otherwise a `bool` if one of two is negative, or else
+    /// their positions.
     pub(super) fn of(protocol: Protocol, grain: Grain, samples: &[&Sample<'_>]) -> Self {
         let mut groups: IndexMap<String, Vec<Sample<'_>>> = IndexMap::new();
         for sample in samples {

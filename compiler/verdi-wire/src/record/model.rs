@@ -1,7 +1,8 @@
 //! Makes calls and handlers of a recording.
 //!
-//! Each round of a request is a *path*: the calls that the process has made, and its response. Where the paths of
-//! a request part, the handler branches on the last answer that has differed. No verdict rests on this.
+//! Each round of a request is a *path*: the calls that the process has made, and its response. Where the
+//! paths of a request part, the handler branches on the last answer that has differed. No verdict rests on
+//! this.
 
 use super::answers::{Answers, Grain};
 use super::drafts::{NamedEntry, answer_templates, drafts, name_entries};
@@ -32,6 +33,8 @@ struct Call<'e> {
     samples: Vec<&'e Sample<'e>>,
     /// Only if a handler branches on it.
     answers: Option<(Grain, Answers)>,
+    /// Whether a worker uses its service. The answers then depend on work that the model lacks.
+    has_worker: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -56,8 +59,8 @@ struct Model<'e> {
     outputs: IndexMap<(NodeId, String), String>,
 }
 
-/// What each node gets. `handlers` has the process and the event for the sections with requests. `None` if these
-/// have led to no call.
+/// What each node gets. `handlers` has the process and the event for the sections with requests. `None` if
+/// these have led to no call.
 pub(super) fn additions(
     sections: &[Section],
     handlers: &BTreeMap<usize, (NodeId, String)>,
@@ -110,10 +113,20 @@ pub(super) fn additions(
 impl<'e> Model<'e> {
     fn new(sections: &[Section], rules: &'e Rules) -> Self {
         let mut calls: Vec<Call<'e>> = Vec::new();
-        for draft in drafts(sections, rules).into_iter().filter(|draft| !draft.is_repeated) {
+        let drafts = drafts(sections, rules);
+        let of_workers = Vec::from_iter(drafts.iter().filter(|it| !rules.nodes[it.kind.sender].listens()));
+        for draft in drafts.iter().filter(|draft| !draft.is_repeated) {
             if let Some(service) = draft.kind.service {
                 let line = draft.line.keeping(|_| false);
-                calls.push(Call { service, line, name: String::new(), samples: Vec::new(), answers: None });
+                let has_worker = of_workers.iter().any(|it| it.kind.service == Some(service));
+                calls.push(Call {
+                    service,
+                    line,
+                    name: String::new(),
+                    samples: Vec::new(),
+                    answers: None,
+                    has_worker,
+                });
             }
         }
 
@@ -314,7 +327,9 @@ impl Call<'_> {
         };
         let answers = match &self.answers {
             Some((_, answers)) => answers.rules.clone(),
-            None if service.is_played() || self.samples.iter().all(says_nothing) => Vec::new(),
+            None if service.is_played() || self.has_worker || self.samples.iter().all(says_nothing) => {
+                Vec::new()
+            }
             None => {
                 let templates = answer_templates(service.protocol(), &self.samples);
                 templates.iter().map(|it| format!("_ = {}", it.keeping(|_| false).literal())).collect()

@@ -142,7 +142,8 @@ impl<'s> Outline<'s> {
         })?;
 
         let inside = &self.text[open..close.start as usize];
-        let (end, blank) = (open + inside.trim_end().len(), inside.trim().is_empty());
+        let end = open + inside.trim_end().len();
+        let blank = inside.trim().is_empty();
         if !blank && !inside.trim_start_matches(' ').starts_with(['\n', '\r']) {
             edits.push((open..open, "\n".to_owned()));
         }
@@ -172,7 +173,8 @@ impl<'s> Outline<'s> {
 fn add_background(sections: &[Section], rules: &Rules, added: &mut BTreeMap<NodeId, Additions>) {
     let mut listed = BTreeSet::new();
     for draft in drafts(sections, rules).iter().filter(|draft| !rules.nodes[draft.kind.sender].listens()) {
-        let (service, line) = (draft.node(), draft.line.keeping(|_| false));
+        let service = draft.node();
+        let line = draft.line.keeping(|_| false);
         if part(rules.nodes[service].protocol(), &line.text()) == Part::Data
             && listed.insert((service, line.text()))
         {

@@ -32,8 +32,8 @@ pub(crate) struct NewArgs {
     example: Option<Option<String>>,
     /// Write a skill for coding assistants instead
     ///
-    /// The folder `verdi` is in the Agent Skills format, and teaches the way from code to a confirmed race. It is
-    /// written into the folder FILE, such as `.agents/skills`, or else into the current one.
+    /// The folder `verdi` is in the Agent Skills format, and teaches the way from code to a confirmed race.
+    /// It is written into the folder FILE, such as `.agents/skills`, or else into the current one.
     #[arg(long, conflicts_with_all = ["template", "example"])]
     skill: bool,
 }

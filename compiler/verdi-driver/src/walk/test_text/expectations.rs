@@ -33,8 +33,8 @@ impl Expectation {
 }
 
 impl Walkable {
-    /// The properties that a test can expect after a path. It cannot speak of liveness, of `linearizable` or of
-    /// `refines`.
+    /// The properties that a test can expect after a path. It cannot speak of liveness, of `linearizable` or
+    /// of `refines`.
     ///
     /// # Errors
     /// A step is not possible.
@@ -70,7 +70,8 @@ impl Walkable {
         has_name.then(|| format!("{}{}", if holds { "" } else { "!" }, declared_name(&property.name)))
     }
 
-    /// The source of a claim, with values for the names that only its check has: those of `for`, and `settled`.
+    /// The source of a claim, with values for the names that only its check has: those of `for`, and
+    /// `settled`.
     fn source_in_test(&self, code: &Code) -> String {
         let files = &self.session.files;
         let mut values: Vec<(Span, &str)> =

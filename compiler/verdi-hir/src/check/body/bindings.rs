@@ -13,7 +13,8 @@ pub(crate) enum Origin {
     /// From a parameter, or from a part of a pattern.
     #[default]
     Other,
-    /// From the statement that begins at `word`. `original` is the stored value that it copies, if there is one.
+    /// From the statement that begins at `word`. `original` is the stored value that it copies, if there is
+    /// one.
     Declared { word: Span, original: Option<Span> },
     /// From a `for` over this list.
     Element(Span),
@@ -51,7 +52,9 @@ impl BodyChecker<'_, '_> {
     /// Reports a change of a variable that is not a `var`. `place` is what would change.
     pub(super) fn immutable(&mut self, name: &ast::Name, id: LocalId, place: Span) {
         self.info[id].used = true;
-        let (declaration, info, text) = (self.locals[id].span, &self.info[id], &name.text);
+        let declaration = self.locals[id].span;
+        let info = &self.info[id];
+        let text = &name.text;
         let report = Diagnostic::error(codes::V0403, name.span, format!("`{text}` cannot be changed")).also(
             declaration,
             if info.parameter { "it is a parameter" } else { "it is bound here, not as a `var`" },
@@ -91,7 +94,8 @@ impl BodyChecker<'_, '_> {
         self.report(report.note(note));
     }
 
-    /// Keeps a warning for a new variable that has the name of a field. It is given if nothing changes the field.
+    /// Keeps a warning for a new variable that has the name of a field. It is given if nothing changes the
+    /// field.
     pub(super) fn suspect_hidden_field(&mut self, id: LocalId) {
         let local = &self.locals[id];
         let is_declared = matches!(self.info[id].origin, Origin::Declared { .. });
@@ -110,10 +114,13 @@ impl BodyChecker<'_, '_> {
         self.checker.used.if_unchanged.push(((self.env.owner, kind, field), warning));
     }
 
-    /// The warning about a variable that nothing reads. If it hides another name, that one was probably meant.
+    /// The warning about a variable that nothing reads. If it hides another name, that one was probably
+    /// meant.
     pub(super) fn unused_variable(&self, id: LocalId) -> Diagnostic {
-        let (local, info) = (&self.locals[id], &self.info[id]);
-        let (name, span) = (&local.name, local.span);
+        let local = &self.locals[id];
+        let info = &self.info[id];
+        let name = &local.name;
+        let span = local.span;
         let hidden = if info.hides_variable { Some("variable") } else { self.outer_value(name) };
         let Some(hidden) = hidden.filter(|_| !info.parameter) else {
             return unused(name, span, if info.parameter { "parameter" } else { "variable" });

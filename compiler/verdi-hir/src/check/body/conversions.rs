@@ -1,5 +1,5 @@
-//! Advice for values that other languages convert silently: collections as conditions, and answers that may be
-//! missing.
+//! Advice for values that other languages convert silently: collections as conditions, and answers that may
+//! be missing.
 
 use super::BodyChecker;
 use super::foreign_words::operand;
@@ -47,7 +47,8 @@ impl BodyChecker<'_, '_> {
         parts.first().is_some_and(|inner| inner == expected || self.wraps(inner, expected))
     }
 
-    /// Adds how to get at a value, if it is in a `Reply` or an `Option`, or how to use a transaction. `span` is its source.
+    /// Adds how to get at a value, if it is in a `Reply` or an `Option`, or how to use a transaction. `span`
+    /// is its source.
     pub(crate) fn with_unwrapping(&mut self, report: Diagnostic, ty: &Ty, span: Span) -> Diagnostic {
         let ty = self.infer.resolve(ty);
         let text = self.checker.text_of(span);

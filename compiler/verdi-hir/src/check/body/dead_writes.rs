@@ -1,5 +1,5 @@
-//! The warning about a change of a variable that nothing reads afterwards. Mostly, the variable is a copy of what
-//! the user meant to change.
+//! The warning about a change of a variable that nothing reads afterwards. Mostly, the variable is a copy of
+//! what the user meant to change.
 //!
 //! A read is later than a write if it follows in the text, or if a loop can lead back to it. A read that only
 //! decides what is written to the same variable does not count.

@@ -312,7 +312,8 @@ impl BodyChecker<'_, '_> {
             && !is_method
             && meant.is_none()
         {
-            let (kind, field) = (self.show(element), &name.text);
+            let kind = self.show(element);
+            let field = &name.text;
             report = report.note(format!(
                 "these are several nodes: write `{kind}[0].{field}`, `forall n in {kind}: … n.{field} …` or \
                  `sum(n.{field} for n in {kind})`"

@@ -18,8 +18,12 @@ impl BodyChecker<'_, '_> {
                 found.extend(self.lone_key(expr, code.span));
                 found.extend(short_range(expr, text, 1));
                 found.extend(implication_in_exists(expr, text));
-                if let ExprKind::Choose(values) = &expr.kind {
-                    found.extend(short_range(values, text, 0));
+                if let ExprKind::Choose(rows) = &expr.kind
+                    && let ExprKind::Comprehension(_, clauses) = &rows.kind
+                {
+                    found.extend(
+                        clauses.binders.iter().filter_map(|(_, values)| short_range(values, text, 0)),
+                    );
                 }
             }
             TreeNode::Stmt(Stmt { kind: StmtKind::For(pattern, values, _), .. }) => {

@@ -77,8 +77,8 @@ impl<'t> Written<'t> {
     }
 }
 
-/// The holes of a string, with their braces. `${NAME}` reads the environment in a command, and in a message of HTTP
-/// that `is_sent`. There, `${amount}` is a dollar sign and a value.
+/// The holes of a string, with their braces. `${NAME}` reads the environment in a command, and in a message
+/// of HTTP that `is_sent`. There, `${amount}` is a dollar sign and a value.
 fn holes(text: &str, setting: Setting, is_sent: bool) -> impl Iterator<Item = (Range<usize>, Written<'_>)> {
     text.match_indices('{').filter_map(move |(open, _)| {
         let close = open + 1 + text[open + 1..].find(['{', '}'])?;

@@ -27,7 +27,8 @@ impl Client<'_> {
                 && self.is_call(begin, &[BEGIN])
                 && let Some(write) = self.uses(code, *handle).lost_write()
             {
-                let (name, database) = (&code.locals[*handle].name, &self.members.kinds[self.database].name);
+                let name = &code.locals[*handle].name;
+                let database = &self.members.kinds[self.database].name;
                 let warning = Diagnostic::warning(
                     codes::V0756,
                     write,

@@ -41,8 +41,8 @@ impl BodyChecker<'_, '_> {
         }))
     }
 
-    /// The error for a call of a database that has a transaction too many or lacks one, or for one of a cache with
-    /// options.
+    /// The error for a call of a database that has a transaction too many or lacks one, or for one of a cache
+    /// with options.
     pub(super) fn wrong_twin(
         &self,
         node: &Ty,

@@ -297,8 +297,7 @@ fn no_fix_changes_what_the_code_means() {
         "for i := 0; i < 3; free++ { free := i }",
         "if owners.get(1) ?? 0 > 0 && free > 0 { free := 0 }",
     ] {
-        let report = check(&in_handler(statements), &[]);
-        let text = report.out + &report.err;
-        assert!(text.contains("V0119") && !text.contains("help:"), "{statements}\n{text}");
+        let first = &problems(&in_handler(statements))[0];
+        assert!(first["code"] == "V0119" && first["mend"].is_null(), "{statements}\n{first:#}");
     }
 }

@@ -116,6 +116,41 @@ fn an_outline_with_three_services_becomes_a_model_that_agrees() {
     );
 }
 
+#[test]
+#[ignore = "needs python, redis"]
+fn a_recorded_model_depends_on_no_process_id_and_on_no_worker() {
+    let stage = stage_of_skill();
+    let pushes =
+        stage.folder.read("coupon.py").replace("claim() else", "store.rpush('jobs', os.getpid()) else");
+    stage.folder.file("web.py", pushes);
+    stage.folder.file(
+        "worker.py",
+        "import os, redis\nstore = redis.Redis.from_url(os.environ['REDIS_URL'])\nwhile True: store.blpop('jobs', 1)\n",
+    );
+    let outline = r#"
+system Jobs {
+  node Web {}
+  node Worker {}
+  node Redis {}
+}
+
+program "jobs" for Jobs {
+  node Web runs "python3 web.py {port}" {
+    env REDIS_URL = "redis://{Redis}"
+    start = "POST /push"
+  }
+  node Worker runs "python3 worker.py" { env REDIS_URL = "redis://{Redis}" }
+  node Redis is redis "$REDIS_PORT" {}
+}
+"#;
+    stage.folder.file("jobs.verdi", outline);
+    recorded_model(
+        &stage,
+        "jobs.verdi",
+        &["call RpushJobs = \"RPUSH jobs ...\"", "Not modelled, from Worker"],
+    );
+}
+
 /// A stage with the example of the skill, and with the outline of the guide.
 fn stage_of_skill() -> Stage {
     let mut stage = Stage::new();
