@@ -203,7 +203,11 @@ const STATEMENTS: &[Row] = &[
     ),
     (&["new"], Some(""), NO_NEW),
     (&["UNCHANGED"], Some(""), "fields that a handler does not assign keep their values: remove this"),
-    (&["EXCEPT"], None, "an entry of a map is changed in place: `m[key] := value`"),
+    (
+        &["EXCEPT"],
+        None,
+        "an entry of a map is changed in place: `m[key] := value`. A changed copy of a record is `Name(..old, field: value)`",
+    ),
     (
         &["lambda"],
         None,

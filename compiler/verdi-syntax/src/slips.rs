@@ -37,6 +37,8 @@ impl Failure<'_> {
             .or_else(|| self.loop_head())
             .or_else(|| self.several_results())
             .or_else(|| self.optional_operator())
+            .or_else(|| self.node_arguments())
+            .or_else(|| self.literal_type())
             .or_else(|| self.channel())
             .or_else(|| self.context_manager())
             .or_else(|| self.go_struct())

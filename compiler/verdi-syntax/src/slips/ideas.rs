@@ -49,8 +49,9 @@ impl Failure<'_> {
                 let to = self.end_of(self.at);
 
                 // Where the default ends is not clear before a block or another condition.
-                let goes_on =
-                    |t: &Spanned| matches!(t.1, Tok::LBrace | Tok::AndAnd | Tok::OrOr | Tok::Question);
+                let goes_on = |t: &Spanned| {
+                    ["{", "&&", "||", "?", "==", "!=", "<", "<=", ">", ">="].contains(&self.slice(*t))
+                };
                 if from >= question || to <= self.at + 1 || self.tokens[self.at + 1..to].iter().any(goes_on) {
                     return Some(error.note("for `a ?? b`, write `a.or(b)`"));
                 }
@@ -67,6 +68,24 @@ impl Failure<'_> {
             }
             _ => None,
         }
+    }
+
+    /// `node Api(replicas: 2)`.
+    pub(super) fn node_arguments(&self) -> Option<Diagnostic> {
+        (self.tok(0)? == Tok::LParen && self.word(-2) == "node").then(|| {
+            Diagnostic::error(V0119, self.span(), "a node has no arguments")
+                .note(format!("for two nodes of this kind, write `node {}[2]`", self.word(-1)))
+                .note("its code can read the parameters of its system, as in `system Shop(limit: int)`")
+        })
+    }
+
+    /// `type Status = "free" | "held"`.
+    pub(super) fn literal_type(&self) -> Option<Diagnostic> {
+        let is_choice = matches!(self.tok(-1), Some(Tok::Assign | Tok::Bar)) && self.tok(0)? == Tok::Str;
+        (is_choice && self.head()?.1 == Tok::KwType).then(|| {
+            Diagnostic::error(V0119, self.span(), "the choices of a type are names, not strings")
+                .note("write them with capitals and without quotes, as in `type Status = Free | Held`")
+        })
     }
 
     /// `chan int` and `<-done`.

@@ -107,6 +107,16 @@ impl Failure<'_> {
             span,
             "lists are written `[…]`, sets `set[…]` and maps `map[key: value]`",
         );
+
+        // A plain name before the colon may be a key or a field.
+        if let [(_, Tok::LBrace, _), (_, Tok::LowerName, _), (_, Tok::Colon, _), ..] = self.tokens[open..]
+            && !fixed.contains(" for ")
+        {
+            let fields = self.between(open + 1, close - 1);
+            return Some(
+                error.note(format!("for a record, write its type: `Name({fields})`; for a map, `{fixed}`")),
+            );
+        }
         Some(error.fix(format!("write `{fixed}`"), span, fixed))
     }
 
@@ -154,7 +164,9 @@ impl Failure<'_> {
             )
         );
         let is_argument = before == Some(Tok::Colon)
-            && brace.checked_sub(3).is_some_and(|at| matches!(self.tokens[at].1, Tok::LParen | Tok::Comma));
+            && brace
+                .checked_sub(3)
+                .is_some_and(|at| matches!(self.tokens[at].1, Tok::LParen | Tok::LSquare | Tok::Comma));
         (begins || is_argument) && self.tokens[self.line.start].1 != Tok::KwType
     }
 

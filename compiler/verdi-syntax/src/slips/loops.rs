@@ -1,5 +1,6 @@
 //! The heads of loops in other languages.
 
+use std::ops::Range;
 use verdi_diagnostics::Diagnostic;
 use verdi_diagnostics::codes::V0119;
 
@@ -84,7 +85,21 @@ impl Failure<'_> {
         let range = if self.tokens[sign].1 == Tok::Lt { ".." } else { "..=" };
         let from = self.between(begin + 1, test);
         let to = self.between(sign + 1, step);
-        (is_by_one && has_one_test && begin < test).then(|| format!("{counter} in {from}{range}{to}"))
+        (is_by_one && has_one_test && begin < test && !self.may_change_later(test..step))
+            .then(|| format!("{counter} in {from}{range}{to}"))
+    }
+
+    /// Whether the block after some tokens may change one of their names. A range is evaluated only once.
+    fn may_change_later(&self, head: Range<usize>) -> bool {
+        let open = (head.end..self.tokens.len()).find(|at| self.tokens[*at].1 == Tok::LBrace);
+        let body = open.and_then(|open| Some(&self.tokens[open..self.close_of(open)?])).unwrap_or_default();
+        let is_in_head =
+            |name: Spanned| self.tokens[head.clone()].iter().any(|t| self.slice(*t) == self.slice(name));
+        body.windows(2).any(|pair| {
+            matches!(pair[1].1, Tok::ColonEq | Tok::Assign | Tok::Compound | Tok::Dot | Tok::PlusPlus)
+                && pair[0].1 == Tok::LowerName
+                && is_in_head(pair[0])
+        })
     }
 
     /// `for _, x := range xs`. What the other forms mean depends on the type of `xs`.

@@ -174,6 +174,9 @@ impl Failure<'_> {
         let span = self.span_between(from, end);
         let place = self.between(self.start_of(from), from);
         let error = Diagnostic::error(V0119, span, format!("`{sign}{sign}` does not change a variable"));
+        if place.contains('\n') {
+            return Some(error.note(format!("write `{sign}= 1`, here and in the line before")));
+        }
         Some(error.fix(format!("write `{place} := {place} {sign} 1`"), span, format!(" := {place} {sign} 1")))
     }
 

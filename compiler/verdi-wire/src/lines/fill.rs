@@ -230,9 +230,11 @@ impl Filled {
         filled
     }
 
-    /// The name of each `${NAME}`.
+    /// The name of each `$NAME` and `${NAME}`.
     pub(crate) fn variables(&self) -> impl Iterator<Item = &str> {
-        braced_variables(&self.text).into_iter().map(|(_, name)| name)
+        let is_end = |sign: char| !sign.is_ascii_alphanumeric() && sign != '_';
+        let names = self.text.split('$').skip(1).map(|rest| rest.trim_start_matches('{'));
+        names.filter_map(move |rest| rest.split(is_end).next()).filter(|name| !name.is_empty())
     }
 
     /// The first `${NAME}` that is not set, and has no default.

@@ -86,8 +86,22 @@ impl Secrets {
 
         let in_url = utf8_percent_encode(value, IN_COMPONENTS).to_string();
         let in_json = value.replace('\\', "\\\\").replace('"', "\\\"");
-        let forms =
-            [value.to_owned(), in_url.replace("%20", "+"), in_url, in_json, value.replace('\'', "''")];
+        let unit = |unit: u16| match u8::try_from(unit) {
+            Ok(byte) if byte.is_ascii() => char::from(byte).to_string(),
+            _ => format!("\\u{unit:04x}"),
+        };
+        let in_ascii: String = in_json.encode_utf16().map(unit).collect();
+
+        let forms = [
+            value.to_owned(),
+            value.replace('\'', "''"),
+            in_url.replace("%20", "+"),
+            in_url.replace("%2F", "/"),
+            in_url,
+            in_ascii.replace('/', "\\/"),
+            in_ascii,
+            in_json,
+        ];
         self.variables.extend(forms.map(|form| (form, false)));
     }
 
@@ -115,7 +129,8 @@ impl Secrets {
     /// The parts of a line that a draft must not show, given its values. If it `is_suspect`, any may be
     /// secret.
     pub(crate) fn among(&self, line: &str, values: &[Value<'_>], is_suspect: bool) -> Vec<Range<usize>> {
-        let mut found = Vec::new();
+        // A variable may span several values, such as the segments of a path.
+        let mut found = self.variables_in(line);
         for Value { range, label, is_name } in values {
             let text = &line[range.clone()];
             let is_variable =
@@ -266,5 +281,9 @@ mod tests {
         for form in [r#"it's a "word""#, r#"it's a \"word\""#, r#"it''s a "word""#, "it%27s+a+%22word%22"] {
             assert_eq!(secrets.scrub(&format!("GET {form}")), "GET …");
         }
+
+        secrets.add("müller/ab+c");
+        assert_eq!(secrets.scrub(r"m\u00fcller/ab+c m%C3%BCller/ab%2Bc"), "… …");
+        assert_eq!(secrets.among("GET /müller/ab+c", &[], false).first(), Some(&(5..17)));
     }
 }

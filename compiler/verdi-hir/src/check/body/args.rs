@@ -124,7 +124,19 @@ impl BodyChecker<'_, '_> {
             return;
         }
         let message = format!("{what} needs {}", listed(missing.iter().map(String::as_str)));
-        self.report(Diagnostic::error(codes::V0304, span, message).label("missing here"));
+        let mut report = Diagnostic::error(codes::V0304, span, message).label("missing here");
+
+        let before =
+            self.checker.sources[self.env.module].text.get(..span.start as usize).unwrap_or_default();
+        let name = self.checker.source_of(span);
+        if ["==", "!="].iter().any(|sign| before.trim_end().ends_with(sign))
+            && name.starts_with(char::is_uppercase)
+            && !name.contains('(')
+        {
+            let blanks = vec!["_"; fields.len()].join(", ");
+            report = report.note(format!("to test for any `{name}`, write `is {name}({blanks})`"));
+        }
+        self.report(report);
     }
 }
 

@@ -89,7 +89,8 @@ impl BodyChecker<'_, '_> {
                  return a new value"
                     .to_owned()
             }
-            _ => format!("`{text}` is a copy. Change the value where it is stored, as in `jobs[key]{path}`"),
+            _ => format!("`{text}` is a copy. Change the value where it is stored, as in `jobs[key]{path}`. Or write \
+                 `var {text} = {text}` first, and store that afterwards"),
         };
         self.report(report.note(note));
     }

@@ -159,7 +159,15 @@ impl BodyChecker<'_, '_> {
                 } else {
                     "a handler or rule returns nothing"
                 };
-                self.error(codes::V0323, e.span, format!("{what}, so `return` cannot have a value"));
+                let error = Diagnostic::error(
+                    codes::V0323,
+                    e.span,
+                    format!("{what}, so `return` cannot have a value"),
+                );
+                self.report(error.note(match self.env.context {
+                    Context::Proc(_) => "declare it after the parameters, as in `proc count(): int`",
+                    _ => "to respond to an input, declare an `output`, and write `output Name(…)` before a plain `return`",
+                }));
                 StmtKind::Return(None)
             }
             (Some(result), None) => {

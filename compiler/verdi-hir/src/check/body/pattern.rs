@@ -273,6 +273,7 @@ impl BodyChecker<'_, '_> {
                 }
                 Some(label) => {
                     self.checker.refer_to_label(label.span, declaration, &label.text);
+                    self.warn_of_type_as_pattern(label, arg.pattern.span);
                     let at = instance.fields.iter().position(|(field, _)| *field == label.text);
                     if at.is_none() {
                         let message = format!("`{}` has no field `{}`", name.text, label.text);
@@ -311,6 +312,17 @@ impl BodyChecker<'_, '_> {
             slot.unwrap_or_else(|| Pattern { span, ty: ty.clone(), kind: PatternKind::Wildcard })
         });
         PatternKind::Ctor(ctor, fields.collect())
+    }
+
+    /// `on input Book(seat: string)` binds a variable with the name `string`.
+    fn warn_of_type_as_pattern(&mut self, label: &ast::Name, pattern: Span) {
+        let written = self.checker.source_of(pattern);
+        if matches!(written, "int" | "string" | "bool") {
+            let message = format!("`{written}` is a type, but here it names a new variable");
+            let warning = Diagnostic::warning(codes::V0601, pattern, message);
+            let advice = "a pattern has no types: write only the name";
+            self.report(warning.fix(advice, label.span.to(pattern), label.text.as_str()));
+        }
     }
 
     /// Reports too many or too few parts. A constructor with fields needs parentheses.

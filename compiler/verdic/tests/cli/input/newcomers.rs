@@ -290,12 +290,35 @@ fn a_warning_fails_a_run_that_denies_warnings() {
 }
 
 #[test]
+fn foreign_declarations_and_records_are_shown_in_their_own_form() {
+    for (right, wrong, advice) in [
+        ("node Office {", "node Office(replicas: 2) {", "`node Office[2]`"),
+        ("let limit", "type Size = \"small\" | \"large\"\nlet limit", "without quotes"),
+        ("HERE", "let all = map[1: {weight: 2}]", "`Name(weight: 2)`"),
+        ("HERE", "return 1", "`output Name(…)`"),
+        ("HERE", "let Some(it) = parcels.first() else { return }; it.weight := 2", "`var it = it`"),
+        ("HERE", "free := if queue.first() == Some { 0 } else { 1 }", "`is Some(_)`"),
+        (
+            "on start",
+            "input Open(door: int)\non input Open(door: int) { free := door }\non start",
+            "`int` is a type",
+        ),
+    ] {
+        let printed = check(&LOCKERS.replace(right, wrong).replace("HERE", ""), &["--only-types"]).err;
+        assert!(printed.contains(advice), "{wrong}\n{printed}");
+    }
+}
+
+#[test]
 fn no_fix_changes_what_the_code_means() {
     for statements in [
         "for i := 0; i < 3 && free > 0; i++ { free := i }",
         "for i := 0; i * 2 < 3; i++ { free := i }",
         "for i := 0; i < 3; free++ { free := i }",
         "if owners.get(1) ?? 0 > 0 && free > 0 { free := 0 }",
+        "for i := 0; i < queue.len(); i++ { queue.clear() }",
+        "assert owners.get(1) ?? 0 == 0",
+        "parcels.push({weight: 1})",
     ] {
         let first = &problems(&in_handler(statements))[0];
         assert!(first["code"] == "V0119" && first["mend"].is_null(), "{statements}\n{first:#}");
