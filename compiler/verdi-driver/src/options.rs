@@ -215,8 +215,8 @@ pub struct CheckOptions {
     pub search: SearchOrder,
     /// Visit as few worlds as possible
     ///
-    /// This combines `--symmetry auto` and `--collapse auto`, wherever they make the search smaller. The report
-    /// counts only the worlds that were visited.
+    /// This uses every sound reduction that makes the search smaller, such as symmetry. The report counts only
+    /// the worlds that were visited.
     #[arg(long, conflicts_with_all = ["symmetry", "collapse"], help_heading = SEARCH)]
     pub reduce: bool,
     /// Visit and count every world, even if the system uses `await`
@@ -262,8 +262,7 @@ pub struct CheckOptions {
     pub worlds_max: Option<u64>,
     /// Maximum memory [default: 70 % of what is available]
     ///
-    /// The limit is for each check. SIZE is written as `512M`, `4G` or a number of bytes. With `--swarm`, the default is at most
-    /// 1 GiB.
+    /// The limit is for each check. SIZE is written as `512M`, `4G` or a number of bytes.
     #[arg(long, value_name = "SIZE", value_parser = parse_size, help_heading = LIMITS)]
     pub memory: Option<u64>,
     /// Folder in which a search continues when the memory is full

@@ -1,5 +1,9 @@
 //! The command line as a whole: the commands, and tips for common mistakes.
 
+pub(crate) mod help;
+#[cfg(test)]
+mod reference;
+
 use crate::commands::check::CheckArgs;
 use crate::commands::completions::CompletionsArgs;
 use crate::commands::drive::DriveArgs;
@@ -53,8 +57,15 @@ pub(crate) struct Args {
 impl Args {
     /// The arguments of this process. It ends if they are wrong, or ask for help.
     pub(crate) fn of_process() -> Self {
-        let matches = with_groups(Self::command()).try_get_matches_from(shell::arguments());
+        let matches = Self::command().try_get_matches_from(shell::arguments());
         matches.and_then(|matches| Self::from_arg_matches(&matches)).unwrap_or_else(|error| {
+            // Describing all commands takes time, so only a request for help pays for it.
+            let error = match error.kind() {
+                ErrorKind::DisplayHelp | ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand => {
+                    help::described().try_get_matches_from(shell::arguments()).err().unwrap_or(error)
+                }
+                _ => error,
+            };
             if !error.use_stderr() {
                 exit_with_help(&error);
             }
@@ -63,29 +74,6 @@ impl Args {
             with_tip(error, &words).exit()
         })
     }
-}
-
-/// The commands, by what people do with them.
-const GROUPS: [(&str, &[&str]); 4] = [
-    ("Write a model", &["new", "guide", "fmt", "explain", "stdlib"]),
-    ("Find bugs, or prove that there are none", &["check", "watch", "explore", "run", "drive", "prove"]),
-    ("Deploy", &["emit", "simulate", "torture", "replay", "trace", "history"]),
-    ("Set up", &["lsp", "worker", "completions", "man"]),
-];
-
-/// Makes the help list the commands in their [groups](GROUPS). Clap has only one heading for them.
-fn with_groups(command: clap::Command) -> clap::Command {
-    let (header, literal) = (*command.get_styles().get_header(), *command.get_styles().get_literal());
-    let mut template = "{about-with-newline}\n{usage-heading} {usage}\n\n".to_owned();
-    for (heading, names) in GROUPS {
-        template += &format!("{header}{heading}:{header:#}\n");
-        for name in names {
-            let about = command.find_subcommand(name).and_then(clap::Command::get_about).cloned();
-            template += &format!("  {literal}{name:11}{literal:#}  {}\n", about.unwrap_or_default());
-        }
-        template += "\n";
-    }
-    command.help_template(format!("{template}{header}{OUTPUT}:{header:#}\n{{options}}{{after-help}}"))
 }
 
 /// Prints the help or the version. Clap's own way to exit ignores errors of standard output.
@@ -194,7 +182,7 @@ fn model_tip(command: &clap::Command, words: &[String]) -> Option<String> {
 /// The last flag of every command. Clap's own would have a heading to itself.
 fn help_flag() -> Arg {
     let flag = Arg::new("help").short('h').long("help").action(ArgAction::Help).global(true);
-    flag.help("Print help (`--help`: all options)").help_heading(OUTPUT).display_order(usize::MAX)
+    flag.help("Print help (`--help`: more options)").help_heading(OUTPUT).display_order(usize::MAX)
 }
 
 fn version_flag() -> Arg {
@@ -277,7 +265,7 @@ mod tests {
     fn each_command_is_in_one_group() {
         let command = Args::command();
         let mut declared = Vec::from_iter(command.get_subcommands().map(clap::Command::get_name));
-        let mut grouped = GROUPS.map(|(_, names)| names).concat();
+        let mut grouped = help::GROUPS.map(|(_, names)| names).concat();
         declared.sort_unstable();
         grouped.sort_unstable();
         assert_eq!(grouped, declared);

@@ -15,12 +15,6 @@ pub(crate) const EXIT_CODES: &str = "Exit codes:
   3  something could not be decided
   4  internal error";
 
-/// Lists an option under a late heading of the help. Clap puts a changed option, and so its heading, after
-/// the others.
-pub(crate) fn advanced(option: clap::Arg) -> clap::Arg {
-    option.help_heading("Advanced")
-}
-
 /// Options of every command. They are the last ones under their heading.
 #[derive(Debug, clap::Args)]
 #[command(next_help_heading = OUTPUT, next_display_order = 1000)]

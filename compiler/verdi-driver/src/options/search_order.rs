@@ -79,7 +79,8 @@ struct SearchFlags {
     simulate: Option<Strategy>,
     /// Run several bitstate searches, for a state space that does not fit into memory
     ///
-    /// SEARCHES is 4 by default. A world takes three bits, and each search misses some worlds.
+    /// SEARCHES is 4 by default. A world takes three bits, and each search misses some worlds. The default
+    /// of `--memory` is then at most 1 GiB.
     #[arg(
         long,
         value_name = "SEARCHES",

@@ -6,7 +6,7 @@ mod history;
 
 use crate::console::Console;
 use crate::files::{programs, read_trace};
-use crate::options::{EXIT_CODES, OUTPUT, TraceArgs, advanced};
+use crate::options::{EXIT_CODES, OUTPUT, TraceArgs};
 use crate::reporter::ConsoleReporter;
 use crate::watchdog::Watchdog;
 use files::{Format, TraceFiles};
@@ -26,13 +26,7 @@ use verdi_driver::session::Overrides;
 use verdi_driver::{CommandResult, Session, generic};
 
 #[derive(Debug, clap::Args)]
-#[command(
-    after_long_help = EXIT_CODES,
-    mut_arg("engine", advanced),
-    mut_arg("count_all", advanced),
-    mut_arg("symbolic", advanced),
-    mut_arg("print", advanced)
-)]
+#[command(after_long_help = EXIT_CODES)]
 pub(crate) struct CheckArgs {
     /// Files or folders to check
     #[arg(required_unless_present_any = ["history", "generic"], value_name = "FILE")]

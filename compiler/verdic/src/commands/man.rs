@@ -1,9 +1,8 @@
 //! `verdic man`.
 
-use crate::args::Args;
+use crate::args::help::described;
 use crate::console::Console;
 use anyhow::Context;
-use clap::CommandFactory;
 use std::path::PathBuf;
 use verdi_driver::report::Exit;
 
@@ -17,7 +16,7 @@ pub(crate) struct ManArgs {
 pub(crate) fn run(args: &ManArgs, console: &Console) -> anyhow::Result<Exit> {
     let folder = &args.folder;
     std::fs::create_dir_all(folder)
-        .and_then(|()| clap_mangen::generate_to(Args::command(), folder))
+        .and_then(|()| clap_mangen::generate_to(described(), folder))
         .with_context(|| format!("cannot write to `{}`", folder.display()))?;
     console.out(&format!("wrote {} and a page for each command\n", folder.join("verdic.1").display()));
     Ok(Exit::AsExpected)

@@ -2,7 +2,7 @@
 
 use crate::console::Console;
 use crate::files::{folders, programs};
-use crate::options::{EXIT_CODES, advanced};
+use crate::options::EXIT_CODES;
 use crate::reporter::{ConsoleReporter, is_interrupted};
 use crate::watchdog::Watchdog;
 use std::collections::BTreeMap;
@@ -26,12 +26,7 @@ use verdi_explore::Stats;
 const INTERVAL: Duration = Duration::from_millis(100);
 
 #[derive(Debug, clap::Args)]
-#[command(
-    after_long_help = EXIT_CODES,
-    mut_arg("engine", advanced),
-    mut_arg("count_all", advanced),
-    mut_arg("symbolic", advanced)
-)]
+#[command(after_long_help = EXIT_CODES)]
 pub(crate) struct WatchArgs {
     /// Files or folders to check
     #[arg(required = true, value_name = "FILE")]

@@ -98,10 +98,12 @@ fn an_empty_history_is_an_error_that_says_so() {
 
 #[test]
 fn files_that_only_a_search_writes_are_refused() {
-    let help = verdic(&["check", "--help"]).out;
-    let flags = help.lines().map(str::trim).filter(|line| line.starts_with("--") && line.contains("<FILE"));
-    let flags: Vec<&str> = flags.map(|line| line.split([' ', '[']).next().unwrap_or(line)).collect();
-    assert!(flags.contains(&"--junit"), "{help}");
+    let page = include_str!("../../../../spec/src/reference/options.md");
+    let section = page.split("\n## ").find(|it| it.starts_with("`verdic check`")).unwrap();
+    let usages = section.lines().filter_map(|row| row.strip_prefix("| `")?.split('`').next());
+    let flags = usages.filter(|usage| usage.starts_with("--") && usage.contains("FILE"));
+    let flags: Vec<&str> = flags.map(|usage| usage.split([' ', '[']).next().unwrap_or(usage)).collect();
+    assert!(flags.contains(&"--junit") && flags.contains(&"--checkpoint"), "{section}");
     for flag in flags {
         let args = ["check", "--history", "tests/data/histories/etcd_002.log", "--as", "Register"];
         let ended = verdic(&[&args[..], &[&format!("{flag}=unwritten")]].concat());

@@ -37,7 +37,7 @@ pub(crate) const TEMPLATES: [Template; 15] = [
     recipe!("log", "a consumer group that reads a Kafka topic"),
     recipe!("cache", "a cache in front of a database"),
     recipe!("saga", "steps across services, with compensation"),
-    recipe!("lease", "a lease, and clocks that disagree"),
+    recipe!("lease", "a lease that expires while its holder still works"),
     recipe!("socket", "a connection that breaks and reconnects"),
     recipe!("membership", "a cluster whose members change"),
     recipe!("disk", "writes that a crash loses"),

@@ -1,4 +1,4 @@
-//! Help texts: how long they are, and that the book has the same commands and options.
+//! Help texts: how long they are, what they list, and that the book has the same commands.
 
 use crate::{Folder, verdic};
 use std::process::Command;
@@ -28,8 +28,8 @@ fn summaries_fit_a_screen() {
     let commands = ["", "check", "run", "emit", "simulate", "torture", "replay", "trace check", "fmt"];
     for command in commands.into_iter().chain(["explain", "stdlib", "new", "history"]) {
         let text = help(command, "-h", 80);
-        // The commands have three more headings, each after an empty line.
-        let headings = if command.is_empty() { 6 } else { 0 };
+        // The commands have four more headings, each after an empty line.
+        let headings = if command.is_empty() { 8 } else { 0 };
         assert!(text.lines().count() <= 30 + headings, "{command}:\n{text}");
         assert!(text.lines().all(|line| line.chars().count() <= 80), "{command}:\n{text}");
         assert!(
@@ -39,34 +39,38 @@ fn summaries_fit_a_screen() {
     }
 }
 
+/// The options that the long help of a command describes.
+fn listed(command: &str) -> Vec<String> {
+    let text = help(command, "--help", 80);
+    // The description of an option is indented further.
+    text.lines().filter_map(|line| flag_at(line.strip_prefix("      ")?)).map(str::to_owned).collect()
+}
+
 #[test]
-fn the_book_has_every_option_of_a_check_under_its_heading() {
-    let text = help("check", "--help", 80);
-    let mut heading = "";
-    let options = text.lines().filter_map(|line| {
-        if !line.is_empty() && !line.starts_with(' ') {
-            heading = line.trim_end_matches(':');
-        }
-        // The description of an option is indented further.
-        let option = line.strip_prefix("      ").filter(|option| !option.starts_with(' '))?;
-        Some((heading, flag_at(option)?))
-    });
-    let shown: Vec<(&str, &str)> = options.collect();
-    let (_, section) = PAGE.split_once("\n## `verdic check`\n").expect("the page has this section");
-    let (section, _) = section.split_once("\n## ").expect("another section follows");
-    let options = section.lines().flat_map(|line| {
-        if let Some(title) = line.strip_prefix("### ") {
-            heading = title;
-        }
-        let first = line.strip_prefix("| ").and_then(|row| row.split(" | ").next()).unwrap_or_default();
-        let above = heading;
-        let codes = first.split('`').skip(1).step_by(2);
-        codes.filter_map(move |code| Some((above, flag_at(code)?)))
-    });
-    let mut written: Vec<(&str, &str)> = options.collect();
-    // Some options have two forms.
-    written.dedup();
-    assert_eq!(shown, written);
+fn options_that_select_a_method_work_without_being_listed() {
+    let mut shown = listed("check");
+    shown.sort();
+    let expected = "--all-steps --bound --chart --check --clocks --color --coverage --deny-warnings --depth --faults \
+                    --json --junit --ladder --max-worlds --memory --no-progress --no-tests --only-types --out --reduce \
+                    --replay --runs --sarif --seed --show --simulate --steps --system --time --under --verbose --workers";
+    assert_eq!(shown.join(" "), expected);
+    assert!(help("check", "--help", 100).trim_end().ends_with("\"All options\" in the book."));
+
+    let folder = Folder::new();
+    let file = folder.file("a.verdi", "system S { node N {} }\ncheck \"a\" S { under async }\n");
+    assert_eq!(verdic(&["check", &file, "--engine", "interp", "--symmetry", "off"]).code, 0);
+}
+
+#[test]
+fn a_command_lists_only_the_options_that_affect_it() {
+    for command in ["", "guide", "man"] {
+        assert_eq!(listed(command), ["--color"], "{command}");
+    }
+    for command in ["new", "fmt", "trace check"] {
+        assert!(!listed(command).iter().any(|it| it == "--all-steps" || it == "--show"), "{command}");
+    }
+    assert!(listed("run").iter().any(|it| it == "--all-steps"));
+    assert_eq!(verdic(&["guide", "--all-steps"]).code, 0);
 }
 
 #[test]

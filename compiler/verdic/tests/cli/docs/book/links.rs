@@ -41,9 +41,11 @@ fn no_link_is_broken() {
         "compiler/verdi-runtime/README.md",
         "examples/README.md",
         "spec/README.md",
+        ".github/RELEASING.md",
     ];
     let (mut count, mut broken) = (0, Vec::new());
-    for page in pages(&root().join("spec/src")).into_iter().chain(others.map(|page| root().join(page))) {
+    let book = ["spec/src", "spec/releases"].into_iter().flat_map(|folder| pages(&root().join(folder)));
+    for page in book.chain(others.map(|page| root().join(page))) {
         for line in prose(&page) {
             let without_code: String = line.split('`').step_by(2).collect();
             let links = without_code.split("](").skip(1).filter_map(|rest| rest.split(')').next());
@@ -64,4 +66,17 @@ fn a_link_needs_its_file_and_its_heading() {
     let leads = |link| leads_somewhere(&root().join("README.md"), link);
     assert!(leads("#installing") && leads("spec/src/cli.md#verdic-check") && leads("spec/src"));
     assert!(!leads("#install") && !leads("spec/src/cli.md#check") && !leads("cli.md"));
+}
+
+#[test]
+fn old_addresses_lead_to_pages() {
+    let settings = std::fs::read_to_string(root().join("spec/book.toml")).unwrap();
+    let redirects =
+        Vec::from_iter(settings.lines().filter_map(|line| line.strip_prefix("\"/")?.split_once("\" = \"")));
+    assert!(!redirects.is_empty());
+    for (old, new) in redirects {
+        let old = root().join("spec/src").join(old.replace(".html", ".md"));
+        let link = new.trim_end_matches('"').trim_start_matches("../").replace(".html", ".md");
+        assert!(!old.exists() && leads_somewhere(&root().join("spec/src/SUMMARY.md"), &link), "{new}");
+    }
 }
