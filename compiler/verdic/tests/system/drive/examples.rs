@@ -1,9 +1,8 @@
 //! The examples of `examples/drive`, as their comments and the book say.
 
 use super::stage::Stage;
-use crate::Ended;
 use crate::common::book::{shows, texts};
-use crate::servers::{PATIENCE, installed};
+use crate::servers::installed;
 
 const CHAPTER: &str = "spec/src/driving.md";
 const EXAMPLES: &str = "../../../../../examples/drive";
@@ -33,7 +32,8 @@ fn stage_of_wallet() -> Stage {
 #[ignore = "needs python, psycopg, postgresql"]
 fn the_wallet_in_python_loses_a_deposit_until_it_is_mended() {
     let stage = stage_of_wallet();
-    assert_bug_and_fix(&stage, "wallet", "both", "160 of 160 transitions");
+    let output = assert_bug_and_fix(&stage, "wallet", "both", "160 of 160 transitions");
+    assert_shows(&output, &texts("README.md", "text,driven")[0]);
 }
 
 #[test]
@@ -47,34 +47,26 @@ fn the_checkout_in_javascript_charges_twice_until_it_is_mended() {
 
 #[test]
 #[ignore = "needs python, psycopg, postgresql"]
-fn the_chapter_leads_from_the_recipe_to_the_test_of_its_fix() {
+fn the_chapter_leads_from_a_recording_to_the_test_of_a_fix() {
     let stage = stage_of_wallet();
     stage.copy(&format!("{EXAMPLES}/wallet"));
-    let model = stage.folder.path("chapter.verdi");
-    assert_eq!(crate::verdic(&["new", &model, "--template", "database"]).code, 0);
-    let model = stage.folder.read("chapter.verdi");
-    let model = model.replace("state paid", "output Paid; state paid").replace(":= 10", ":= 10; output Paid");
     let mut shown = texts(CHAPTER, "text,driven").into_iter();
-    let mut drive = |text: &str, option: &str, code: i32| {
-        stage.folder.file("wallet.verdi", text);
-        let mut command = stage.program(env!("CARGO_BIN_EXE_verdic"));
-        command.args(["drive", "wallet.verdi", option, "--patience", &PATIENCE.as_secs().to_string()]);
-        let ended = Ended::from(command.output().unwrap());
-        assert_eq!(ended.code, code, "{}{}", ended.out, ended.err);
-        assert_shows(&ended.out, &shown.next().unwrap());
+    let mut drive = |text: &str, line: &str, code: i32| {
+        stage.folder.file("model.verdi", text);
+        assert_shows(&stage.assert(line, code, &[]).out, &shown.next().unwrap());
     };
+    let [outline, program, rule]: [String; 3] = texts(CHAPTER, "text,program").try_into().unwrap();
 
-    let program = &texts(CHAPTER, "text,program")[0];
-    let outline = &texts(CHAPTER, "verdi")[0];
-    drive(&format!("{outline}\n{program}"), "--record", 0);
+    drive(&outline, "model.verdi --record", 0);
 
-    let rules =
-        texts(CHAPTER, "text,printed").into_iter().find(|block| block.contains("call Begin")).unwrap();
-    let program = program.replace("    start =", "    output Paid = \"204\"\n    start =");
-    let program = format!("{model}\n{}", program.replace("{}", &format!("{{\n{rules}}}")));
-    drive(&program, "--check=insert_first: false", 1);
-    drive(&program, "--check=insert_first: true", 1);
-    drive(&program.replace("{port}", "{port} --fix true"), "--check=insert_first: true", 0);
+    let buggy = format!("{}\n{program}", texts(CHAPTER, "verdi,violates,name=model")[0]);
+    drive(&buggy, "model.verdi", 1);
+
+    let fixed = buggy
+        .replace("await Db.Begin", "await Db.Begin; await Db.Insert(t, \"ada\", 0)")
+        .replace("call Commit", &format!("{rule}call Commit"));
+    drive(&fixed, "model.verdi", 1);
+    drive(&fixed.replace("{port}", "{port} --fix true"), "model.verdi", 0);
 }
 
 #[test]
@@ -83,9 +75,10 @@ fn the_buyer_of_the_readme_has_the_bug_of_its_model() {
     installed("node", []);
     let stage = Stage::new();
     stage.copy(EXAMPLES);
-    let parts = ["verdi,name=shop", "text,program"].map(|opening| texts("README.md", opening).concat());
-    stage.folder.file("shop.verdi", parts.concat());
-    assert_shows(&stage.assert("shop.verdi", 1, &[]).out, &texts("README.md", "text,driven")[0]);
+    let shop = texts("README.md", "verdi,name=shop").concat();
+    let (system, _) = shop.split_once("check ").unwrap();
+    assert!(stage.folder.read("buyer.verdi").contains(system));
+    stage.assert("buyer.verdi", 0, &["✓ confirmed never_oversold"]);
 }
 
 #[test]
