@@ -27,7 +27,11 @@ pub(super) fn unfair_timers(program: &hir::Program, system: SystemId, kind: &hir
 }
 
 /// The unfair timers of the kind that a kind wraps, by their positions in the transformed system.
-fn wrapped_unfair_timers(program: &hir::Program, system: SystemId, kind: &hir::Kind) -> Option<Vec<u32>> {
+pub(super) fn wrapped_unfair_timers(
+    program: &hir::Program,
+    system: SystemId,
+    kind: &hir::Kind,
+) -> Option<Vec<u32>> {
     let (transformer, subject) = program.systems[system].transformed?;
     // The timers of a replicated machine are data.
     let transformer = Some(&program.transformers[transformer]).filter(|it| !it.machine)?;

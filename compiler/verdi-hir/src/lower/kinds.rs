@@ -1,6 +1,7 @@
 //! Kinds of nodes. For each class of events, a kind has one function that runs the first handler that takes the event.
 
 use super::Lowering;
+use super::countdowns::wrapped_unfair_timers;
 use super::function::FunctionBuilder;
 use super::inputs::Inputs;
 use super::types::Substitution;
@@ -296,6 +297,17 @@ impl<'a> FunctionBuilder<'_, 'a> {
         });
     }
 
+    /// The fairness that a handler declares. One that passes a timeout on to an unfair timer is unfair too.
+    fn fairness_of(&self, handler: &hir::Handler) -> Option<core::Fairness> {
+        let (Event::Timeout(Some(timer)), Context::Node(kind)) = (&handler.event, self.context) else {
+            return handler.fairness;
+        };
+        let kind = &self.lowering.members().kinds[kind];
+        let wrapped =
+            wrapped_unfair_timers(self.lowering.hir, self.lowering.system, kind).unwrap_or_default();
+        if wrapped.contains(timer) { Some(core::Fairness::None) } else { handler.fairness }
+    }
+
     fn handler(&mut self, handler: &'a hir::Handler, position: usize, params: &[Operand]) {
         let span = handler.span;
         self.enter(&handler.code);
@@ -329,7 +341,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
                 builder.condition(guard, next);
             }
 
-            if let Some(fairness) = handler.fairness.filter(|_| builder.lowering.has_liveness) {
+            if let Some(fairness) = builder.fairness_of(handler).filter(|_| builder.lowering.has_liveness) {
                 builder.declare_fairness(span, fairness, position);
             }
             builder.wait_for_reboot(handler);

@@ -88,7 +88,7 @@ impl<'a> Lowering<'a> {
 
         // A service is written for any system, and a handler that loses its strong fairness only adds runs.
         let is_own = |handler: &hir::Handler| !self.hir.library_files.contains(&handler.span.file);
-        // A timer of the library that becomes fair is named in the report, if a pass depends on it.
+        // An unfair timer of the library stays unfair: see `fairness_of`.
         let is_optional = |handler: &hir::Handler| {
             !is_own(handler) || handler.fairness == Some(Fairness::Strong) && self.is_of_service(handler)
         };
