@@ -1,5 +1,5 @@
 # Builds, tests and publishes a release for a tag `v*`. A run that is started by hand publishes nothing.
-# "Releases" in CONTRIBUTING.md lists the settings that it needs.
+# .github/RELEASING.md lists the settings that it needs.
 name: Release
 
 on:

@@ -1,5 +1,5 @@
 // @ts-check
-// The buyer of the README's shop: `POST /buy` takes an item if the stock service has one. It needs Node 20.
+// The buyer of the README's shop: `POST /buy` takes an item if the stock service has one. It needs Node.js 26.
 //
 //     node buyer.mjs PORT STOCK_URL
 

@@ -251,7 +251,7 @@ pub struct CheckOptions {
     #[arg(long, value_enum, default_value_t, value_name = "WHEN", help_heading = REDUCTIONS, hide_short_help = true)]
     pub symbolic: SymbolicChoice,
     /// Group worlds that differ only in their times into zones
-    #[arg(long, value_enum, default_value_t, value_name = "WHEN", help_heading = REDUCTIONS, hide_short_help = true, conflicts_with = "coverage")]
+    #[arg(long, value_enum, default_value_t, value_name = "WHEN", help_heading = REDUCTIONS, hide_short_help = true)]
     pub zones: ZoneUse,
 
     /// Maximum number of steps in a run

@@ -1,5 +1,5 @@
 // @ts-check
-// A shop: `POST /buy` charges a card at the payment service in PAYMENTS_URL. It needs Node 20.
+// A shop: `POST /buy` charges a card at the payment service in PAYMENTS_URL. It needs Node.js 26.
 //
 //     node checkout.mjs PORT [--fix true]
 

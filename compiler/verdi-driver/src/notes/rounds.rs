@@ -1,6 +1,6 @@
 //! Notes on the searches of a check under added bounds.
 
-use super::words::names;
+use super::words::enumerated;
 use crate::numbers::amount;
 use smol_str::SmolStr;
 use std::fmt::{self, Display};
@@ -56,8 +56,8 @@ impl RoundNote {
                 let rules: Vec<String> = bounds.iter().map(|bound| bound.rule.to_string()).collect();
                 format!(
                     "{} can happen again and again, so this check may never end; to make this a bounded pass, add {}",
-                    names(&rules, " and "),
-                    names(&clauses, " and ")
+                    enumerated(&rules),
+                    enumerated(&clauses)
                 )
             }
             Self::MayHideBug { variant, was_searched: false } => format!(

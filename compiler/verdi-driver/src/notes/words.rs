@@ -7,6 +7,14 @@ pub(super) fn names(names: &[String], separator: &str) -> String {
     names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(separator)
 }
 
+/// `a`, `b` and `c`.
+pub(super) fn enumerated(all: &[String]) -> String {
+    match all {
+        [first @ .., last] if !first.is_empty() => format!("{} and `{last}`", names(first, ", ")),
+        _ => names(all, ""),
+    }
+}
+
 /// Why a search stopped early.
 pub(crate) fn stop_reason(reason: StopReason) -> String {
     let text = match reason {

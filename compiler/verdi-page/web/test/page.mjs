@@ -8,9 +8,8 @@ import { root } from './explored.mjs';
 
 export const example = (name) => readFileSync(join(root, `examples/${name}.verdi`), 'utf8');
 
-/** The first block of a page of the repository whose fence begins with a `kind`. */
-export const block = (page, kind = 'verdi') =>
-  readFileSync(join(root, page), 'utf8').match(new RegExp(`\`\`\`${kind}.*\\n([^]*?)\`\`\``))[1];
+/** The first program on a page of the repository. */
+export const block = (page) => readFileSync(join(root, page), 'utf8').match(/```verdi.*\n([^]*?)```/)[1];
 
 /** The program of a recipe in the book. */
 export const recipe = (name) => block(`spec/src/recipes/${name}.md`);

@@ -15,7 +15,6 @@ import {
   assertLegible,
   audit,
   backAndForth,
-  block,
   button,
   chartLabels,
   cursor,
@@ -588,10 +587,7 @@ test('a run of a real program shows the wire at each step, and ends with both si
   ));
 
 test('a race that a real program confirms has its requests and answers at their steps', () => {
-  const mapping = block('README.md', 'text,program').replace(
-    'node buyer.mjs',
-    `node ${root}examples/drive/buyer.mjs`,
-  );
+  const model = example('drive/buyer').replace('node buyer.mjs', `node ${root}examples/drive/buyer.mjs`);
   const visit = async (page, url) => {
     const seen = async () => (await panel(page, 'Wire').locator('dd').allInnerTexts()).join('\n');
     await page.goto(url);
@@ -606,7 +602,7 @@ test('a race that a real program confirms has its requests and answers at their 
     await panel(page, 'Wire').getByText('Take').first().waitFor();
     assert.doesNotMatch(await seen(), /GET \/stock/);
   };
-  return saved(browser, block('README.md') + mapping, visit, {
+  return saved(browser, model, visit, {
     command: 'drive',
     flags: ['--check', 'a race'],
   });

@@ -105,7 +105,7 @@ struct ReportArgs {
         value_name = "FILE.info",
         num_args = 0..=1,
         require_equals = true,
-        conflicts_with_all = ["ladder", "replay", "print"]
+        conflicts_with_all = ["ladder", "replay", "print", "zones"]
     )]
     coverage: Option<Option<PathBuf>>,
     /// Print one JSON object instead of text

@@ -201,7 +201,7 @@ fn report_own_files(args: &EmitArgs, kept: &Files, copied: &[String], console: &
 
     let Some(from) = &args.upgrade_from else { return };
     if !copied.is_empty() {
-        console.out(&format!("took your {} from {}\n", copied.join(" and "), from.display()));
+        console.out(&format!("took your {} from `{}`\n", copied.join(" and "), from.display()));
     }
     for name in kept.into_iter().filter(|name| name.starts_with("src/")) {
         let [own, earlier] = [&args.out, from].map(|folder| folder.join(name));

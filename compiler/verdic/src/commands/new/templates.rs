@@ -33,7 +33,7 @@ pub(crate) const TEMPLATES: [Template; 15] = [
     },
     recipe!("retries", "a request that is sent twice"),
     recipe!("database", "transactions and their isolation"),
-    recipe!("queue", "workers that take jobs, and may crash"),
+    recipe!("queue", "workers that take messages from a FIFO queue"),
     recipe!("log", "a consumer group that reads a Kafka topic"),
     recipe!("cache", "a cache in front of a database"),
     recipe!("saga", "steps across services, with compensation"),

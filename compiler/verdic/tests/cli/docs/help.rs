@@ -155,6 +155,14 @@ fn bash_completes_commands_and_options() {
 }
 
 #[test]
+fn each_shell_gets_its_completions() {
+    for shell in ["bash", "zsh", "fish", "powershell", "elvish"] {
+        let ended = verdic(&["completions", shell]);
+        assert!(ended.code == 0 && ended.out.contains("ladder"), "{shell}: {}", ended.err);
+    }
+}
+
+#[test]
 fn each_command_has_a_manual_page() {
     let folder = Folder::new();
     assert_eq!(verdic(&["man", &folder.path("man1")]).code, 0);
