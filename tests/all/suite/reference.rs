@@ -126,3 +126,27 @@ fn modules_of_the_library_are_loaded_by_each_name_that_they_declare() {
         assert_eq!(declared, own.collect(), "{}", module.path);
     }
 }
+
+#[test]
+fn each_call_of_a_service_has_a_row_with_its_arguments() {
+    for service in ["broker", "cache", "database", "log", "object_store", "watched"] {
+        let source = fs::read_to_string(root().join(format!("stdlib/services/{service}.verdi"))).unwrap();
+        let page = page(&format!("library/{service}.md"));
+        let calls = Vec::from_iter(source.split("on call ").skip(1));
+        assert!(!calls.is_empty(), "{service}");
+
+        for call in calls {
+            let head = call.split('{').next().unwrap();
+            let (name, rest) = head.split_at(head.find(|sign: char| !sign.is_alphanumeric()).unwrap());
+            let words = rest.split([' ', '(', '\n']).filter(|word| !word.contains(')'));
+            let labels = words.filter_map(|word| word.trim_start_matches('_').strip_suffix(':'));
+            let arguments = Vec::from_iter(labels.filter(|label| !label.is_empty())).join(", ");
+
+            let usage = if arguments.is_empty() { name.to_owned() } else { format!("{name}({arguments})") };
+            assert!(
+                page.contains(&format!("| `{usage}` |")),
+                "library/{service}.md has no row for `{usage}`"
+            );
+        }
+    }
+}
