@@ -50,7 +50,8 @@ impl Failure<'_> {
 
                 // Where the default ends is not clear before a block or another condition.
                 let goes_on = |t: &Spanned| {
-                    ["{", "&&", "||", "?", "==", "!=", "<", "<=", ">", ">="].contains(&self.slice(*t))
+                    ["{", "&&", "||", "?", "==", "!=", "<", "<=", ">", ">=", "in", "not", "is"]
+                        .contains(&self.slice(*t))
                 };
                 if from >= question || to <= self.at + 1 || self.tokens[self.at + 1..to].iter().any(goes_on) {
                     return Some(error.note("for `a ?? b`, write `a.or(b)`"));

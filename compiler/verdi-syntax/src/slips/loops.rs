@@ -1,6 +1,5 @@
 //! The heads of loops in other languages.
 
-use std::ops::Range;
 use verdi_diagnostics::Diagnostic;
 use verdi_diagnostics::codes::V0119;
 
@@ -79,27 +78,15 @@ impl Failure<'_> {
         let counter = self.between(name, name + 1);
         let is_by_one =
             ["@++", "++@", "@+=1", "@=@+1"].iter().any(|it| it.replace('@', &counter) == increment);
-        let has_one_test = self.between(test + 1, sign) == counter
-            && !self.tokens[sign..step].iter().any(|t| matches!(t.1, Tok::AndAnd | Tok::OrOr));
+        let has_one_test = self.between(test + 1, sign) == counter;
+        // A range is evaluated only once, and the body may change any other limit.
+        let has_fixed_limit = matches!(self.tokens[sign + 1..step], [(_, Tok::Int, _)]);
 
         let range = if self.tokens[sign].1 == Tok::Lt { ".." } else { "..=" };
         let from = self.between(begin + 1, test);
         let to = self.between(sign + 1, step);
-        (is_by_one && has_one_test && begin < test && !self.may_change_later(test..step))
+        (is_by_one && has_one_test && begin < test && has_fixed_limit)
             .then(|| format!("{counter} in {from}{range}{to}"))
-    }
-
-    /// Whether the block after some tokens may change one of their names. A range is evaluated only once.
-    fn may_change_later(&self, head: Range<usize>) -> bool {
-        let open = (head.end..self.tokens.len()).find(|at| self.tokens[*at].1 == Tok::LBrace);
-        let body = open.and_then(|open| Some(&self.tokens[open..self.close_of(open)?])).unwrap_or_default();
-        let is_in_head =
-            |name: Spanned| self.tokens[head.clone()].iter().any(|t| self.slice(*t) == self.slice(name));
-        body.windows(2).any(|pair| {
-            matches!(pair[1].1, Tok::ColonEq | Tok::Assign | Tok::Compound | Tok::Dot | Tok::PlusPlus)
-                && pair[0].1 == Tok::LowerName
-                && is_in_head(pair[0])
-        })
     }
 
     /// `for _, x := range xs`. What the other forms mean depends on the type of `xs`.
@@ -128,7 +115,9 @@ impl Failure<'_> {
         let error = Diagnostic::error(V0119, span, OVER_A_COLLECTION);
         match fixed {
             Some(fixed) => error.fix(format!("write `for {fixed}`"), span, fixed),
-            None => error.note("`for i in 0..n { … }` counts from 0 to n - 1"),
+            None => error.note(
+                "`for i in 0..n { … }` counts from 0 to n - 1. If the loop may change `n`, use `while`",
+            ),
         }
     }
 }

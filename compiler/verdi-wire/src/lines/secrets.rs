@@ -94,7 +94,6 @@ impl Secrets {
 
         let forms = [
             value.to_owned(),
-            value.replace('\'', "''"),
             in_url.replace("%20", "+"),
             in_url.replace("%2F", "/"),
             in_url,
@@ -110,12 +109,18 @@ impl Secrets {
         !self.variables_in(text).is_empty()
     }
 
-    /// Where a text has such values. A short one counts only as a whole word.
+    /// Where a text has such values. A short one counts only as a whole word. Single quotes do not count,
+    /// because SQL doubles them, and a line has them around each part with a space.
     fn variables_in(&self, text: &str) -> Vec<Range<usize>> {
+        let bare = text.replace('\'', "");
+        let places = Vec::from_iter((0..text.len()).filter(|at| text.as_bytes()[*at] != b'\''));
+
         let mut found = Vec::new();
         for (value, _) in self.variables.iter().filter(|(_, is_word)| !is_word) {
-            for (start, _) in text.match_indices(value.as_str()) {
-                let end = start + value.len();
+            let value = value.replace('\'', "");
+            for (at, _) in bare.match_indices(&value).filter(|_| !value.is_empty()) {
+                let start = places[at];
+                let end = places[at + value.len() - 1] + 1;
                 let is_part = text[..start].ends_with(char::is_alphanumeric)
                     || text[end..].starts_with(char::is_alphanumeric);
                 if value.len() > SHORT_VARIABLE_MAX || !is_part {
@@ -281,6 +286,9 @@ mod tests {
         for form in [r#"it's a "word""#, r#"it's a \"word\""#, r#"it''s a "word""#, "it%27s+a+%22word%22"] {
             assert_eq!(secrets.scrub(&format!("GET {form}")), "GET …");
         }
+
+        secrets.add("correct horse/battery");
+        assert_eq!(secrets.scrub("GET /'correct horse'/battery"), "GET /'…");
 
         secrets.add("müller/ab+c");
         assert_eq!(secrets.scrub(r"m\u00fcller/ab+c m%C3%BCller/ab%2Bc"), "… …");

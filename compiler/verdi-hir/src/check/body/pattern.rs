@@ -320,8 +320,8 @@ impl BodyChecker<'_, '_> {
         if matches!(written, "int" | "string" | "bool") {
             let message = format!("`{written}` is a type, but here it names a new variable");
             let warning = Diagnostic::warning(codes::V0601, pattern, message);
-            let advice = "a pattern has no types: write only the name";
-            self.report(warning.fix(advice, label.span.to(pattern), label.text.as_str()));
+            let advice = format!("a pattern has no types: write `{0}: {0}`", label.text);
+            self.report(warning.fix(advice, pattern, label.text.as_str()));
         }
     }
 

@@ -317,7 +317,9 @@ fn no_fix_changes_what_the_code_means() {
         "for i := 0; i < 3; free++ { free := i }",
         "if owners.get(1) ?? 0 > 0 && free > 0 { free := 0 }",
         "for i := 0; i < queue.len(); i++ { queue.clear() }",
+        "for (var i = 0; i < free; i++) { yield }",
         "assert owners.get(1) ?? 0 == 0",
+        "assert owners.get(1) ?? 0 in queue",
         "parcels.push({weight: 1})",
     ] {
         let first = &problems(&in_handler(statements))[0];
