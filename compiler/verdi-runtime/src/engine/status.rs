@@ -48,7 +48,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         for Crowd { place, count, age } in self.node.crowds(now) {
             let handlers = if count == 1 { "handler waits" } else { "handlers wait" };
             let line = format!(
-                "{count} {handlers} at {} (`{}`), for up to {}",
+                "{count} {handlers} at {} (`{}`), the oldest for {}",
                 place.source,
                 place.name,
                 in_words(age)
