@@ -104,6 +104,8 @@ pub struct ConformanceReport {
     pub skipped_for_clocks: Vec<String>,
     /// The invariants that say `settled`, which are not checked: a log does not say what else could happen.
     pub skipped_as_settled: Vec<String>,
+    /// The library's invariants that read the whole history, if that has become too long to evaluate them.
+    pub skipped_for_length: Vec<String>,
     /// What else a reader must know, if the logs are those of a `program`.
     pub foreign: Option<foreign::Summary>,
 }

@@ -65,6 +65,8 @@ pub(super) struct Invariants {
     skipped_for_clocks: Vec<String>,
     /// The invariants that say `settled`.
     skipped_as_settled: Vec<String>,
+    /// The library's invariants for which the history has become too long.
+    skipped_for_length: Vec<String>,
 }
 
 impl Invariants {
@@ -105,6 +107,7 @@ impl Invariants {
             history: 0,
             skipped_as_settled: settled.map(|it| it.name.to_string()).collect(),
             skipped_for_clocks: timed.iter().map(|it| program.properties[it.id].name.to_string()).collect(),
+            skipped_for_length: Vec::new(),
             all,
             violations: Vec::new(),
             undecided: Vec::new(),
@@ -114,8 +117,10 @@ impl Invariants {
     /// Adds what was checked and found to a report, and is then ready for another run.
     pub(super) fn add_to(&mut self, report: &mut ConformanceReport) {
         let properties = &self.machine.program().properties;
-        report.checked = self.all.iter().map(|invariant| properties[invariant.id].name.to_string()).collect();
-        report.invariants = self.all.len();
+        report.skipped_for_length = std::mem::take(&mut self.skipped_for_length);
+        let names = self.all.iter().map(|invariant| properties[invariant.id].name.to_string());
+        report.checked = names.filter(|name| !report.skipped_for_length.contains(name)).collect();
+        report.invariants = report.checked.len();
         report.is_sampled = std::mem::take(&mut self.is_sampled);
         report.worlds_checked = std::mem::take(&mut self.worlds);
         report.violations.append(&mut self.violations);
@@ -227,6 +232,11 @@ impl Invariants {
                 Ok(false) => explain_world(machine, &session.files, invariant.id, world),
                 Err(fault) if fault.kind == FaultKind::OutOfFuel => {
                     invariant.is_done = true;
+                    // The user has not made this claim, and cannot make it cheaper.
+                    if reads.reads_trace && session.is_library(program.properties[invariant.id].span.file) {
+                        self.skipped_for_length.push(name.to_string());
+                        continue;
+                    }
                     self.undecided.push(format!(
                         "{name} was not checked from {} on, because its evaluation takes too long for a state of \
                          this size", place()

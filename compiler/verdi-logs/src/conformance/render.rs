@@ -70,6 +70,15 @@ pub fn deployed_text(report: &ConformanceReport, style: &Style) -> String {
             &[],
         );
     }
+    if !report.skipped_for_length.is_empty() {
+        let names = report.skipped_for_length.join(", ");
+        line(
+            Paint::Faint,
+            "left out",
+            &format!("{names}: the history is too long for this invariant of the library"),
+            &[],
+        );
+    }
     if !report.skipped_as_settled.is_empty() {
         let what = format!(
             "{}: a log does not show whether a world is settled",

@@ -18,9 +18,11 @@ pub fn scope_lines(session: &Session, check: &Check, report: &ConformanceReport)
     }
 
     let mut skip = |name: &str, reason: &str| lines.push(format!("not checked: {name} ({reason})"));
-    for (names, reason) in
-        [(&report.skipped_for_clocks, "it reads a clock"), (&report.skipped_as_settled, "it uses `settled`")]
-    {
+    for (names, reason) in [
+        (&report.skipped_for_clocks, "it reads a clock"),
+        (&report.skipped_as_settled, "it uses `settled`"),
+        (&report.skipped_for_length, "the history is too long"),
+    ] {
         for name in names {
             skip(name, reason);
         }
