@@ -92,17 +92,17 @@ fn a_note_points_at_the_line_that_costs_lazy_steps() {
 }
 
 #[test]
-#[ignore = "long"]
 fn a_reduced_search_can_be_resumed_and_go_on_disk() {
     let (text, folder) = (shop(4, "Db.sold.len() <= 4"), Folder::new());
     let (saved, disk) = (folder.path("saved"), folder.path(""));
     let whole = results(&check(&text, &["--symmetry", "off"]));
-    assert_eq!(check(&text, &["--max-worlds", "6000", "--checkpoint", &saved]).code, 3);
-    // A search with checkpoints has no eager steps, so it stores more worlds.
-    let unbroken = results(&check(&text, &["--checkpoint", &folder.path("unbroken")]));
-    assert_eq!(unbroken.0, whole.0);
-    assert_eq!(results(&check(&text, &["--resume", &saved])), unbroken);
-    let refused = check(&text, &["--resume", &saved, "--no-reduce"]);
+
+    // With symmetry, the reduced search would end before this limit.
+    let stopped = check(&text, &["--symmetry", "off", "--max-worlds", "6000", "--checkpoint", &saved]);
+    assert!(stopped.code == 3 && stopped.out.contains(LEFT_OUT), "{}", stopped.out);
+    assert_eq!(results(&check(&text, &["--symmetry", "off", "--resume", &saved])), whole);
+
+    let refused = check(&text, &["--symmetry", "off", "--resume", &saved, "--no-reduce"]);
     assert!(refused.code == 2 && (refused.out + &refused.err).contains("--no-reduce"));
     assert_eq!(results(&check(&text, &["--symmetry", "off", "--disk", &disk, "--memory", "4M"])), whole);
 }
