@@ -93,8 +93,9 @@ impl<'m> IndexedMachine<'m> {
             bytes.extend(self::table(table, Writer::value));
         }
         for kind in 0..self.machine.program().kinds.len() as u32 {
-            let states = (0..self.states.count(kind)).map(|id| self.states.get(kind, id)).collect::<Vec<_>>();
-            bytes.extend(rows(&states, |writer, state| write_state(writer, state)));
+            // A decoded state is many times as large as its row, so only one exists at a time.
+            let ids = Vec::from_iter(0..self.states.count(kind));
+            bytes.extend(rows(&ids, |writer, id| write_state(writer, &self.states.get(kind, *id))));
         }
         for projections in self.projection_tables() {
             bytes.extend(table(projections, |writer, values| writer.values(values)));
