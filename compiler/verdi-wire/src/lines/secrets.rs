@@ -3,7 +3,7 @@
 //! These are heuristics. Reports do not rest on them, because they show only what the rules name.
 
 use super::values::{Value, is_trivial};
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use percent_encoding::{CONTROLS, utf8_percent_encode};
 use std::ops::Range;
 
 /// The parts of names that suggest a secret.
@@ -47,13 +47,15 @@ const SHORT_VARIABLE_MAX: usize = 8;
 
 const PATH_TOKEN_MIN: usize = 20;
 
-/// What is encoded in a part of a URL.
-const IN_COMPONENTS: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
+/// The most bytes that an escape of one sign takes, as in `&quot;`, also with quotes around it.
+const ESCAPE_MAX: usize = 8;
 
 /// The values of the environment, which the processes inherit.
 pub(crate) struct Secrets {
     /// Each with whether it is a plain word in a variable with a harmless name, such as the name of a user.
     variables: Vec<(String, bool)>,
+    /// The values that requests read, each with the ways to escape its letters.
+    passed_on: Vec<String>,
 }
 
 impl Secrets {
@@ -75,7 +77,7 @@ impl Secrets {
             }
         }
         variables.retain(|(value, _)| value.len() >= SECRET_VARIABLE_MIN && !is_trivial(value));
-        Self { variables }
+        Self { variables, passed_on: Vec::new() }
     }
 
     /// Adds the value of a variable that a request reads, in the forms in which a program may pass it on.
@@ -84,24 +86,14 @@ impl Secrets {
             return;
         }
 
-        let in_url = utf8_percent_encode(value, IN_COMPONENTS).to_string();
-        let in_json = value.replace('\\', "\\\\").replace('"', "\\\"");
         let unit = |unit: u16| match u8::try_from(unit) {
             Ok(byte) if byte.is_ascii() => char::from(byte).to_string(),
             _ => format!("\\u{unit:04x}"),
         };
-        let in_ascii: String = in_json.encode_utf16().map(unit).collect();
-
-        let forms = [
-            value.to_owned(),
-            in_url.replace("%20", "+"),
-            in_url.replace("%2F", "/"),
-            in_url,
-            in_ascii.replace('/', "\\/"),
-            in_ascii,
-            in_json,
-        ];
-        self.variables.extend(forms.map(|form| (form, false)));
+        let in_ascii = value.encode_utf16().map(unit).collect();
+        let in_url = utf8_percent_encode(value, CONTROLS).to_string();
+        self.passed_on.extend([value.to_owned(), in_ascii, in_url]);
+        self.variables.push((value.to_owned(), false));
     }
 
     /// Whether a text contains the value of a variable that is more than a plain word.
@@ -109,25 +101,19 @@ impl Secrets {
         !self.variables_in(text).is_empty()
     }
 
-    /// Where a text has such values. A short one counts only as a whole word. Single quotes do not count,
-    /// because SQL doubles them, and a line has them around each part with a space.
+    /// Where a text has such values. A short one counts only as a whole word.
     fn variables_in(&self, text: &str) -> Vec<Range<usize>> {
-        let bare = text.replace('\'', "");
-        let places = Vec::from_iter((0..text.len()).filter(|at| text.as_bytes()[*at] != b'\''));
-
         let mut found = Vec::new();
         for (value, _) in self.variables.iter().filter(|(_, is_word)| !is_word) {
-            let value = value.replace('\'', "");
-            for (at, _) in bare.match_indices(&value).filter(|_| !value.is_empty()) {
-                let start = places[at];
-                let end = places[at + value.len() - 1] + 1;
-                let is_part = text[..start].ends_with(char::is_alphanumeric)
-                    || text[end..].starts_with(char::is_alphanumeric);
-                if value.len() > SHORT_VARIABLE_MAX || !is_part {
-                    found.push(start..end);
-                }
-            }
+            found.extend(text.match_indices(value.as_str()).map(|(start, _)| start..start + value.len()));
         }
+        found.extend(self.passed_on.iter().flat_map(|value| escaped_in(text, value)));
+
+        let is_part = |it: &Range<usize>| {
+            text[..it.start].ends_with(char::is_alphanumeric)
+                || text[it.end..].starts_with(char::is_alphanumeric)
+        };
+        found.retain(|it| it.len() > SHORT_VARIABLE_MAX || !is_part(it));
         found
     }
 
@@ -175,6 +161,31 @@ impl Secrets {
         }
         found
     }
+}
+
+/// Where a text has the words of a value in their order, however the signs between them are escaped.
+fn escaped_in(text: &str, value: &str) -> Vec<Range<usize>> {
+    let is_sign = |sign: char| !sign.is_alphanumeric();
+    let mut words = value.trim_matches(is_sign).split(is_sign);
+    let first = words.next().unwrap_or_default();
+    if value.matches(char::is_alphanumeric).count() < SECRET_VARIABLE_MIN {
+        return Vec::new();
+    }
+
+    let end_after = |start: usize| {
+        let mut end = start + first.len();
+        let mut room = 0;
+        for word in words.clone() {
+            room += ESCAPE_MAX;
+            if !word.is_empty() {
+                let near = &text[end..text.floor_char_boundary(end + room + word.len())];
+                end += near.find(word)? + word.len();
+                room = 0;
+            }
+        }
+        Some(end)
+    };
+    text.match_indices(first).filter_map(|(start, _)| Some(start..end_after(start)?)).collect()
 }
 
 /// A text with `…` in place of some of its parts, which may overlap.
@@ -281,17 +292,22 @@ mod tests {
 
     #[test]
     fn what_a_request_reads_is_secret_in_every_encoding() {
-        let mut secrets = Secrets::new(std::iter::empty());
-        secrets.add("it's a \"word\"");
-        for form in [r#"it's a "word""#, r#"it's a \"word\""#, r#"it''s a "word""#, "it%27s+a+%22word%22"] {
-            assert_eq!(secrets.scrub(&format!("GET {form}")), "GET …");
+        for (value, forms) in [
+            ("it's a \"word\"", &["it''s a \"word", "it%27s+a+%22word", "it&apos;s a &quot;word"][..]),
+            ("correct horse/battery\n", &["correct horse'/battery", r"correct horse\/battery"]),
+            ("two\tcolumns", &[r"two\tcolumns", "two columns"]),
+            ("müller/ab+c", &[r"m\u00fcller/ab+c", r"m\\u00fcller/ab+c", "m%C3%BCller%2Fab%2Bc"]),
+        ] {
+            let mut secrets = Secrets::new(std::iter::empty());
+            secrets.add(value);
+            assert!(
+                !secrets.is_in("SELECT it, two FROM a_table_of_many WHERE columns = 'correct'"),
+                "{value}"
+            );
+            for form in forms {
+                assert_eq!(secrets.scrub(&format!("GET /{form}")), "GET /…", "{form}");
+                assert!(secrets.among(form, &[], false).contains(&(0..form.len())), "{form}");
+            }
         }
-
-        secrets.add("correct horse/battery");
-        assert_eq!(secrets.scrub("GET /'correct horse'/battery"), "GET /'…");
-
-        secrets.add("müller/ab+c");
-        assert_eq!(secrets.scrub(r"m\u00fcller/ab+c m%C3%BCller/ab%2Bc"), "… …");
-        assert_eq!(secrets.among("GET /müller/ab+c", &[], false).first(), Some(&(5..17)));
     }
 }
