@@ -74763,7 +74763,7 @@ TS_PUBLIC const TSLanguage *tree_sitter_verdi(void) {
     .max_reserved_word_set_size = 0,
     .metadata = {
       .major_version = 0,
-      .minor_version = 4,
+      .minor_version = 5,
       .patch_version = 0,
     },
   };
