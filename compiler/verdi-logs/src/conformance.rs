@@ -80,7 +80,7 @@ pub struct ConformanceReport {
     pub unlogged: usize,
     /// The number of invariants.
     pub invariants: usize,
-    /// The names of the invariants that are checked.
+    /// The names of the invariants that are checked, at least at first.
     pub checked: Vec<String>,
     /// The number of worlds in which invariants were checked.
     pub worlds_checked: u64,

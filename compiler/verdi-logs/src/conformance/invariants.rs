@@ -118,9 +118,8 @@ impl Invariants {
     pub(super) fn add_to(&mut self, report: &mut ConformanceReport) {
         let properties = &self.machine.program().properties;
         report.skipped_for_length = std::mem::take(&mut self.skipped_for_length);
-        let names = self.all.iter().map(|invariant| properties[invariant.id].name.to_string());
-        report.checked = names.filter(|name| !report.skipped_for_length.contains(name)).collect();
-        report.invariants = report.checked.len();
+        report.checked = self.all.iter().map(|invariant| properties[invariant.id].name.to_string()).collect();
+        report.invariants = report.checked.len() - report.skipped_for_length.len();
         report.is_sampled = std::mem::take(&mut self.is_sampled);
         report.worlds_checked = std::mem::take(&mut self.worlds);
         report.violations.append(&mut self.violations);

@@ -16,13 +16,14 @@ pub fn scope_lines(session: &Session, check: &Check, report: &ConformanceReport)
                 .to_owned(),
         );
     }
+    for name in &report.skipped_for_length {
+        lines.push(format!("checked only until the history was too long: {name}"));
+    }
 
     let mut skip = |name: &str, reason: &str| lines.push(format!("not checked: {name} ({reason})"));
-    for (names, reason) in [
-        (&report.skipped_for_clocks, "it reads a clock"),
-        (&report.skipped_as_settled, "it uses `settled`"),
-        (&report.skipped_for_length, "the history is too long"),
-    ] {
+    for (names, reason) in
+        [(&report.skipped_for_clocks, "it reads a clock"), (&report.skipped_as_settled, "it uses `settled`")]
+    {
         for name in names {
             skip(name, reason);
         }

@@ -70,7 +70,11 @@ impl Store {
 
     fn simulate(&self, seeds: u32, traced_seeds: u32) {
         self.assert_exit(0, "simulate", &["--seeds", &seeds.to_string()]);
-        self.assert_exit(0, "simulate", &["--traces", "--seeds", &traced_seeds.to_string()]);
+
+        let traced = ["--as", MACHINE, "--traces", "--seeds", &traced_seeds.to_string()];
+        let report = self.assert_exit_without_machine(0, "simulate", &traced);
+        assert!(report.contains("until the history was too long: answers_are_current"), "{report}");
+        assert_eq!(report.matches("\n  checked: ").count(), 1, "{report}");
 
         let fewer = (seeds / 20).to_string();
         let one_client = ["--seeds", &fewer, "--", "--clients", "1"];
