@@ -44,8 +44,6 @@ pub(crate) struct TraceCheckArgs {
     /// Network that defines which faults are allowed [default: crash; with a `program`, that of its check]
     #[arg(long, value_name = "NETWORK")]
     under: Option<String>,
-    #[command(flatten)]
-    foreign: ForeignArgs,
     /// Evaluate invariants only after every Nth event
     #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..))]
     every: Option<u64>,
@@ -55,6 +53,9 @@ pub(crate) struct TraceCheckArgs {
     /// Maximum memory [default: 70 % of what is available]
     #[arg(long, value_name = "SIZE", value_parser = parse_size)]
     memory: Option<u64>,
+    // It is the last field, because its heading covers the options after it.
+    #[command(flatten)]
+    foreign: ForeignArgs,
 }
 
 /// The options that need a `program`.
