@@ -2,8 +2,8 @@
 //!
 //! These are heuristics. Reports do not rest on them, because they show only what the rules name.
 
+use super::escapes::{ends_with_escape, occurrences};
 use super::values::{Value, is_trivial};
-use percent_encoding::{CONTROLS, utf8_percent_encode};
 use std::ops::Range;
 
 /// The parts of names that suggest a secret.
@@ -47,21 +47,17 @@ const SHORT_VARIABLE_MAX: usize = 8;
 
 const PATH_TOKEN_MIN: usize = 20;
 
-/// The most bytes that an escape of one sign takes, as in `&quot;`, also with quotes around it.
-const ESCAPE_MAX: usize = 8;
-
 /// The values of the environment, which the processes inherit.
 pub(crate) struct Secrets {
     /// Each with whether it is a plain word in a variable with a harmless name, such as the name of a user.
     variables: Vec<(String, bool)>,
-    /// The values that requests read, each with the ways to escape its letters.
-    passed_on: Vec<String>,
 }
 
 impl Secrets {
     pub(crate) fn new(environment: impl Iterator<Item = (String, String)>) -> Self {
         let mut variables = Vec::new();
         for (name, value) in environment {
+            let value = value.trim().to_owned();
             variables.extend(url_passwords(&value).map(|password| (value[password].to_owned(), false)));
             let is_path = value.starts_with('/') && (name == "PWD" || !suggests_secret(&name));
             let is_of_desktop = name.starts_with("XDG_") || name.ends_with("SESSION");
@@ -71,29 +67,21 @@ impl Secrets {
 
             if suggests_secret(&name) && value.len() >= SECRET_VARIABLE_MIN {
                 variables.push((value, false));
-            } else if value.len() >= VARIABLE_MIN && !value.contains(char::is_whitespace) {
+            } else if value.len() >= VARIABLE_MIN {
                 let is_word = value.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_');
                 variables.push((value, is_word));
             }
         }
         variables.retain(|(value, _)| value.len() >= SECRET_VARIABLE_MIN && !is_trivial(value));
-        Self { variables, passed_on: Vec::new() }
+        Self { variables }
     }
 
-    /// Adds the value of a variable that a request reads, in the forms in which a program may pass it on.
+    /// Adds the value of a variable that a request reads. It is secret whatever the variable's name.
     pub(crate) fn add(&mut self, value: &str) {
-        if value.len() < SECRET_VARIABLE_MIN || is_trivial(value) {
-            return;
+        let value = value.trim();
+        if value.len() >= SECRET_VARIABLE_MIN && !is_trivial(value) {
+            self.variables.push((value.to_owned(), false));
         }
-
-        let unit = |unit: u16| match u8::try_from(unit) {
-            Ok(byte) if byte.is_ascii() => char::from(byte).to_string(),
-            _ => format!("\\u{unit:04x}"),
-        };
-        let in_ascii = value.encode_utf16().map(unit).collect();
-        let in_url = utf8_percent_encode(value, CONTROLS).to_string();
-        self.passed_on.extend([value.to_owned(), in_ascii, in_url]);
-        self.variables.push((value.to_owned(), false));
     }
 
     /// Whether a text contains the value of a variable that is more than a plain word.
@@ -105,15 +93,9 @@ impl Secrets {
     fn variables_in(&self, text: &str) -> Vec<Range<usize>> {
         let mut found = Vec::new();
         for (value, _) in self.variables.iter().filter(|(_, is_word)| !is_word) {
-            found.extend(text.match_indices(value.as_str()).map(|(start, _)| start..start + value.len()));
+            let counts = |it: &Range<usize>| value.len() > SHORT_VARIABLE_MAX || is_whole(value, text, it);
+            found.extend(occurrences(text, value).into_iter().filter(counts));
         }
-        found.extend(self.passed_on.iter().flat_map(|value| escaped_in(text, value)));
-
-        let is_part = |it: &Range<usize>| {
-            text[..it.start].ends_with(char::is_alphanumeric)
-                || text[it.end..].starts_with(char::is_alphanumeric)
-        };
-        found.retain(|it| it.len() > SHORT_VARIABLE_MAX || !is_part(it));
         found
     }
 
@@ -163,29 +145,13 @@ impl Secrets {
     }
 }
 
-/// Where a text has the words of a value in their order, however the signs between them are escaped.
-fn escaped_in(text: &str, value: &str) -> Vec<Range<usize>> {
-    let is_sign = |sign: char| !sign.is_alphanumeric();
-    let mut words = value.trim_matches(is_sign).split(is_sign);
-    let first = words.next().unwrap_or_default();
-    if value.matches(char::is_alphanumeric).count() < SECRET_VARIABLE_MIN {
-        return Vec::new();
-    }
-
-    let end_after = |start: usize| {
-        let mut end = start + first.len();
-        let mut room = 0;
-        for word in words.clone() {
-            room += ESCAPE_MAX;
-            if !word.is_empty() {
-                let near = &text[end..text.floor_char_boundary(end + room + word.len())];
-                end += near.find(word)? + word.len();
-                room = 0;
-            }
-        }
-        Some(end)
-    };
-    text.match_indices(first).filter_map(|(start, _)| Some(start..end_after(start)?)).collect()
+/// Whether an occurrence of a value in a text is no part of a longer word.
+fn is_whole(value: &str, text: &str, occurrence: &Range<usize>) -> bool {
+    let before = &text[..occurrence.start];
+    let after = &text[occurrence.end..];
+    let joins_before = value.starts_with(char::is_alphanumeric) && before.ends_with(char::is_alphanumeric);
+    let joins_after = value.ends_with(char::is_alphanumeric) && after.starts_with(char::is_alphanumeric);
+    (!joins_before || ends_with_escape(before)) && !joins_after
 }
 
 /// A text with `…` in place of some of its parts, which may overlap.
@@ -291,23 +257,45 @@ mod tests {
     }
 
     #[test]
-    fn what_a_request_reads_is_secret_in_every_encoding() {
+    fn a_variable_is_secret_in_every_encoding() {
         for (value, forms) in [
-            ("it's a \"word\"", &["it''s a \"word", "it%27s+a+%22word", "it&apos;s a &quot;word"][..]),
+            (
+                "it's \"a\"",
+                &["it''s \"a\"", "it%27s+%22a%22", "it&apos;s &quot;a&#34;", r#"it's \\\"a\\\""#][..],
+            ),
             ("correct horse/battery\n", &["correct horse'/battery", r"correct horse\/battery"]),
             ("two\tcolumns", &[r"two\tcolumns", "two columns"]),
             ("müller/ab+c", &[r"m\u00fcller/ab+c", r"m\\u00fcller/ab+c", "m%C3%BCller%2Fab%2Bc"]),
+            ("Zebra\"x\\y", &[r#"Zebra\"x\\y"#, "Zebra%5C%22x%5C%5Cy"]),
+            ("!Passw0rd!", &["%21Passw0rd%21", "%2521Passw0rd%2521"]),
+            ("Winter!2", &["Winter%212", "Winter&#x21;2"]),
+            ("Z!q#7$%^", &["Z%21q%237%24%25%5E"]),
+            ("a%21b\\n", &["a%21b\\n", "a%2521b%5Cn"]),
+            ("key🔑", &[r"key\ud83d\udd11", "key%F0%9F%94%91"]),
         ] {
-            let mut secrets = Secrets::new(std::iter::empty());
-            secrets.add(value);
-            assert!(
-                !secrets.is_in("SELECT it, two FROM a_table_of_many WHERE columns = 'correct'"),
-                "{value}"
-            );
-            for form in forms {
-                assert_eq!(secrets.scrub(&format!("GET /{form}")), "GET /…", "{form}");
-                assert!(secrets.among(form, &[], false).contains(&(0..form.len())), "{form}");
+            let inherited = Secrets::new([("SETTING".to_owned(), value.to_owned())].into_iter());
+            let mut of_request = Secrets::new(std::iter::empty());
+            of_request.add(value);
+
+            for secrets in [inherited, of_request] {
+                for form in forms {
+                    for before in ["GET /", "GET /a%3Fp%3D", r"one\n"] {
+                        assert_eq!(secrets.scrub(&format!("{before}{form} b")), format!("{before}… b"));
+                    }
+                    assert!(secrets.among(form, &[], false).contains(&(0..form.len())), "{form}");
+                }
             }
+        }
+    }
+
+    #[test]
+    fn a_text_with_only_the_words_of_a_variable_stays() {
+        let mut secrets = Secrets::new(std::iter::empty());
+        secrets.add("user-1");
+        for text in
+            ["FROM users LIMIT 1", "WHERE user_id = 1", "INCRBY user:count:1 1", "user-17", "superuser-1"]
+        {
+            assert_eq!(secrets.scrub(text), text);
         }
     }
 }

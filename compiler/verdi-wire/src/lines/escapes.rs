@@ -1,0 +1,103 @@
+//! Finds a value in a text, even if its signs are escaped for SQL, JSON, XML or a URL.
+
+use std::ops::Range;
+
+/// What may come before any character but the first: the quotes of SQL and of lines, and backslashes.
+const PADDING: [&str; 3] = ["'", "\\", "%5c"];
+
+/// The most pieces of padding in a row. A backslash in JSON within JSON within SQL has seven before it.
+const PADDING_MAX: usize = 8;
+
+/// The characters that have other spellings than their numbers.
+const NAMED: [(char, &[&str]); 9] = [
+    (' ', &["+", "%2b"]),
+    ('\t', &[" ", "\\t"]),
+    ('\n', &[" ", "\\n"]),
+    ('\r', &[" ", "", "\\r"]),
+    ('"', &["&quot;"]),
+    ('\'', &["&apos;", "&#039;"]),
+    ('&', &["&amp;"]),
+    ('<', &["&lt;"]),
+    ('>', &["&gt;"]),
+];
+
+/// Where a text has a value in any spelling.
+pub(super) fn occurrences(text: &str, value: &str) -> Vec<Range<usize>> {
+    // No escape changes a word, so this rules out most texts at once.
+    let mut words = value.split(|sign: char| !sign.is_ascii_alphanumeric());
+    if !words.all(|word| text.contains(word)) {
+        return Vec::new();
+    }
+
+    let characters = Vec::from_iter(value.chars().map(|sign| (sign, escapes(sign))));
+    let occurrence = |(start, _)| Some(start..end_of(&characters, text, start)?);
+    text.char_indices().filter_map(occurrence).collect()
+}
+
+/// Whether a text ends with an escape whose last character is a letter or a digit, such as `%3D` or `\n`.
+pub(super) fn ends_with_escape(text: &str) -> bool {
+    let has_digits_after = |mark: &str, count: usize| {
+        let (before, digits) = text.split_at_checked(text.len().saturating_sub(count)).unwrap_or_default();
+        before.ends_with(mark) && digits.bytes().all(|digit| digit.is_ascii_hexdigit())
+    };
+    ["\\n", "\\r", "\\t"].iter().any(|escape| text.ends_with(escape))
+        || [("%", 2), ("%25", 2), ("\\u", 4)].iter().any(|(mark, count)| has_digits_after(mark, *count))
+}
+
+/// The end of the longest spelling that begins at `start`.
+fn end_of(characters: &[(char, Vec<String>)], text: &str, start: usize) -> Option<usize> {
+    let mut ends = vec![start];
+    for (index, (sign, escapes)) in characters.iter().enumerate() {
+        let mut next = Vec::new();
+        for end in ends {
+            for at in padded(text, end).take(if index == 0 { 1 } else { 1 + PADDING_MAX }) {
+                let rest = &text[at..];
+                next.extend(rest.starts_with(*sign).then_some(at + sign.len_utf8()));
+                next.extend(escapes.iter().filter(|it| begins_with(rest, it)).map(|it| at + it.len()));
+            }
+        }
+        if next.is_empty() {
+            return None;
+        }
+
+        next.sort_unstable();
+        next.dedup();
+        ends = next;
+    }
+    ends.pop()
+}
+
+/// A position, and the end of each piece of padding that follows it.
+fn padded(text: &str, position: usize) -> impl Iterator<Item = usize> {
+    std::iter::successors(Some(position), |at| {
+        PADDING.iter().find(|piece| begins_with(&text[*at..], piece)).map(|piece| at + piece.len())
+    })
+}
+
+fn begins_with(text: &str, escape: &str) -> bool {
+    text.get(..escape.len()).is_some_and(|start| start.eq_ignore_ascii_case(escape))
+}
+
+/// The ways to write a character other than as itself.
+fn escapes(sign: char) -> Vec<String> {
+    if sign.is_ascii_alphanumeric() {
+        return Vec::new();
+    }
+
+    let number = u32::from(sign);
+    let in_url: String = sign.to_string().bytes().map(|byte| format!("%{byte:02x}")).collect();
+    let in_json: String = sign.to_string().encode_utf16().map(|unit| format!("\\u{unit:04x}")).collect();
+    let mut escapes = vec![
+        in_url.replace('%', "%25"),
+        in_url,
+        in_json.replace('\\', "\\\\"),
+        in_json.replace('\\', "%5c"),
+        in_json,
+        format!("&#{number};"),
+        format!("&#x{number:x};"),
+    ];
+
+    let names = NAMED.iter().filter(|(named, _)| *named == sign).flat_map(|(_, names)| names.iter());
+    escapes.extend(names.map(|name| (*name).to_owned()));
+    escapes
+}
