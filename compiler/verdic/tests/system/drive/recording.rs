@@ -255,3 +255,43 @@ program "worker" for Jobs {
         &["call _ = \"POST /send\" { _ = \"200 {}\" } // from Worker[0], Worker[1]"],
     );
 }
+
+#[test]
+#[ignore = "needs python"]
+fn a_call_is_recorded_in_its_place_although_its_body_is_late_and_unread() {
+    let server = r#"
+import socket, sys, time, web
+listener = socket.create_server(('127.0.0.1', int(sys.argv[1])))
+while connection := listener.accept()[0]:
+    if web.Message(connection.makefile('rb')).head:
+        connection.sendall(b'HTTP/1.1 200 OK\r\ncontent-length: 2\r\nconnection: close\r\n\r\n')
+        time.sleep(0.1)
+        connection.sendall(b'ok')
+"#;
+    let client = r#"
+import sys, web
+def notify(_):
+    web.send(sys.argv[2], '/send').recv(1000)
+    return 200, ''
+web.serve({'/notify': notify})
+"#;
+    let outline = r#"
+system Notices {
+  node Web { input Notify }
+  node Mail {}
+}
+
+program "notices" for Notices {
+  node Web runs "python3 -S client.py {port} {Mail}" { input Notify = "POST /notify" }
+  node Mail is http "$MAIL" {}
+}
+"#;
+
+    let mut stage = Stage::new();
+    for (name, text) in [("server.py", server), ("client.py", client), ("outline.verdi", outline)] {
+        stage.folder.file(name, text);
+    }
+    let port = stage.serve(stage.program("python3").args(["-S", "server.py"]));
+    stage.set("MAIL", port.to_string());
+    recorded_model(&stage, "outline.verdi", &["await Mail.PostSend"]);
+}
