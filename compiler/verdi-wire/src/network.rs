@@ -107,6 +107,8 @@ pub(crate) struct Passed {
     /// It has one only outside a run.
     pub(crate) rule: Option<usize>,
     pub(crate) answer: String,
+    /// When the asker got the first part of the answer.
+    pub(crate) answered_at: Instant,
 }
 
 /// What all links share.

@@ -25,11 +25,6 @@ pub(crate) trait Codec {
     /// that no more will come.
     fn answer(&mut self, input: &mut BytesMut, has_ended: bool) -> Result<Option<Answer>, Breach>;
 
-    /// How many bytes an incomplete answer lacks, if the server has said so.
-    fn missing_bytes(&self) -> Option<u64> {
-        None
-    }
-
     /// Passes on the part of an incomplete answer that has come so far.
     fn stream(&mut self, _input: &mut BytesMut, _out: &mut Outgoing) {}
 

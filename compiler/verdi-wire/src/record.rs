@@ -44,6 +44,9 @@ const WORKER_QUIET_TIME: Duration = Duration::from_millis(1500);
 /// How long a worker may pause in its startup, before it waits for work.
 const STARTUP_PAUSE_MAX: Duration = Duration::from_secs(4);
 
+/// How long a recording waits for the rest of an answer. A longer stream is recorded where it ends.
+const STREAM_WAIT_MAX: Duration = Duration::from_secs(3);
+
 /// The most transitions that are searched for an input. The model may have no bounds yet.
 const TRANSITIONS_MAX: usize = 20_000;
 
@@ -57,6 +60,8 @@ struct Recording<'a, 'w> {
     current: usize,
     /// The requests of `start` and of inputs, by their sections.
     requests: BTreeMap<usize, Request>,
+    /// Since when it waits for the rest of an answer, before it adds what has passed.
+    waits_since: Option<Instant>,
 }
 
 /// The result of a recording.
@@ -87,6 +92,7 @@ pub fn record(
         sections: Vec::new(),
         current: 0,
         requests: BTreeMap::new(),
+        waits_since: None,
     };
     // The requests that the user sends belong to no input.
     let outline = Outline::of(subject).filter(|_| options.time.is_none());
@@ -255,7 +261,7 @@ impl Recording<'_, '_> {
         ));
         self.open(Section::new("later".to_owned(), None, Vec::new()));
         let began = Instant::now();
-        while began.elapsed() < time {
+        while began.elapsed() < time || self.waits_since.is_some() {
             self.take()?;
         }
         Ok(())
@@ -277,7 +283,9 @@ impl Recording<'_, '_> {
         let began = Instant::now();
         let mut last = began;
         let mut last_new = began;
-        while began.elapsed() < self.options.patience && last.elapsed() < quiet_time {
+        while began.elapsed() < self.options.patience && last.elapsed() < quiet_time
+            || self.waits_since.is_some()
+        {
             let is_new = self.take()?;
             if is_new {
                 last_new = Instant::now();
@@ -313,6 +321,16 @@ impl Recording<'_, '_> {
     /// Adds what passes in a moment. Returns whether a request had a new shape: a process that polls is never silent.
     fn take(&mut self) -> Result<bool, Halt> {
         self.network.pump(TICK, || "recording".to_owned())?;
+
+        // A client may go on once it has the head of an answer. What it does then belongs after that call.
+        let is_recent = |time: Instant| time.elapsed() < STREAM_WAIT_MAX;
+        if self.network.latest_stream().is_some_and(is_recent) && self.waits_since.is_none_or(is_recent) {
+            self.waits_since.get_or_insert_with(Instant::now);
+            return Ok(false);
+        }
+        self.waits_since = None;
+        self.network.hub.passed.make_contiguous().sort_by_key(|passed| passed.answered_at);
+
         let (hub, Some(section)) = (&mut self.network.hub, self.sections.get_mut(self.current)) else {
             return Ok(false);
         };

@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-/// What may come before any character but the first: the quotes of SQL and of lines, and backslashes.
-const PADDING: [&str; 3] = ["'", "\\", "%5c"];
+/// What may come before any character but the first: the quotes of SQL, CSV and lines, and backslashes.
+const PADDING: [&str; 5] = ["'", "\"", "\\", "%5c", "%255c"];
 
 /// The most pieces of padding in a row. A backslash in JSON within JSON within SQL has seven before it.
 const PADDING_MAX: usize = 8;
@@ -41,7 +41,9 @@ pub(super) fn ends_with_escape(text: &str) -> bool {
         before.ends_with(mark) && digits.bytes().all(|digit| digit.is_ascii_hexdigit())
     };
     ["\\n", "\\r", "\\t"].iter().any(|escape| text.ends_with(escape))
-        || [("%", 2), ("%25", 2), ("\\u", 4)].iter().any(|(mark, count)| has_digits_after(mark, *count))
+        || [("%", 2), ("%25", 2), ("\\x", 2), ("\\u", 4)]
+            .iter()
+            .any(|(mark, count)| has_digits_after(mark, *count))
 }
 
 /// The end of the longest spelling that begins at `start`.
@@ -89,15 +91,25 @@ fn escapes(sign: char) -> Vec<String> {
     let in_json: String = sign.to_string().encode_utf16().map(|unit| format!("\\u{unit:04x}")).collect();
     let mut escapes = vec![
         in_url.replace('%', "%25"),
+        in_url.replace('%', "\\x"),
         in_url,
         in_json.replace('\\', "\\\\"),
         in_json.replace('\\', "%5c"),
         in_json,
+        // A server may read a header as Latin-1.
+        sign.to_string().bytes().map(char::from).collect(),
         format!("&#{number};"),
         format!("&#x{number:x};"),
     ];
 
     let names = NAMED.iter().filter(|(named, _)| *named == sign).flat_map(|(_, names)| names.iter());
     escapes.extend(names.map(|name| (*name).to_owned()));
+
+    // An entity may itself be escaped for JSON or a URL.
+    let entities = Vec::from_iter(escapes.iter().filter(|it| it.ends_with(';')).cloned());
+    for entity in entities {
+        escapes.push(entity.replace('&', "\\u0026"));
+        escapes.push(entity.replace('&', "%26").replace('#', "%23").replace(';', "%3b"));
+    }
     escapes
 }

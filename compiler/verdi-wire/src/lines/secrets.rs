@@ -4,6 +4,8 @@
 
 use super::escapes::{ends_with_escape, occurrences};
 use super::values::{Value, is_trivial};
+use percent_encoding::percent_decode_str;
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// The parts of names that suggest a secret.
@@ -50,37 +52,43 @@ const PATH_TOKEN_MIN: usize = 20;
 /// The values of the environment, which the processes inherit.
 pub(crate) struct Secrets {
     /// Each with whether it is a plain word in a variable with a harmless name, such as the name of a user.
-    variables: Vec<(String, bool)>,
+    variables: BTreeSet<(String, bool)>,
 }
 
 impl Secrets {
     pub(crate) fn new(environment: impl Iterator<Item = (String, String)>) -> Self {
-        let mut variables = Vec::new();
+        let mut secrets = Self { variables: BTreeSet::new() };
         for (name, value) in environment {
-            let value = value.trim().to_owned();
-            variables.extend(url_passwords(&value).map(|password| (value[password].to_owned(), false)));
             let is_path = value.starts_with('/') && (name == "PWD" || !suggests_secret(&name));
             let is_of_desktop = name.starts_with("XDG_") || name.ends_with("SESSION");
-            if is_path || is_of_desktop {
-                continue;
-            }
-
-            if suggests_secret(&name) && value.len() >= SECRET_VARIABLE_MIN {
-                variables.push((value, false));
-            } else if value.len() >= VARIABLE_MIN {
-                let is_word = value.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_');
-                variables.push((value, is_word));
+            if !is_path && !is_of_desktop {
+                secrets.insert(&value, suggests_secret(&name));
             }
         }
-        variables.retain(|(value, _)| value.len() >= SECRET_VARIABLE_MIN && !is_trivial(value));
-        Self { variables }
+        secrets
     }
 
     /// Adds the value of a variable that a request reads. It is secret whatever the variable's name.
     pub(crate) fn add(&mut self, value: &str) {
-        let value = value.trim();
-        if value.len() >= SECRET_VARIABLE_MIN && !is_trivial(value) {
-            self.variables.push((value.to_owned(), false));
+        self.insert(value, true);
+    }
+
+    /// Adds a value, and the parts of it that a program may use alone: its lines, and the passwords of its URLs.
+    fn insert(&mut self, value: &str, is_secret: bool) {
+        for password in url_passwords(value).map(|range| &value[range]) {
+            self.insert_part(password, true);
+            self.insert_part(&percent_decode_str(password).decode_utf8_lossy(), true);
+        }
+        for part in value.lines().chain([value]) {
+            self.insert_part(part.trim(), is_secret);
+        }
+    }
+
+    fn insert_part(&mut self, part: &str, is_secret: bool) {
+        let length_min = if is_secret { SECRET_VARIABLE_MIN } else { VARIABLE_MIN };
+        if part.len() >= length_min && !is_trivial(part) {
+            let is_word = !is_secret && part.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_');
+            self.variables.insert((part.to_owned(), is_word));
         }
     }
 
@@ -90,7 +98,7 @@ impl Secrets {
     }
 
     /// Where a text has such values. A short one counts only as a whole word.
-    fn variables_in(&self, text: &str) -> Vec<Range<usize>> {
+    pub(super) fn variables_in(&self, text: &str) -> Vec<Range<usize>> {
         let mut found = Vec::new();
         for (value, _) in self.variables.iter().filter(|(_, is_word)| !is_word) {
             let counts = |it: &Range<usize>| value.len() > SHORT_VARIABLE_MAX || is_whole(value, text, it);
@@ -271,6 +279,11 @@ mod tests {
             ("Winter!2", &["Winter%212", "Winter&#x21;2"]),
             ("Z!q#7$%^", &["Z%21q%237%24%25%5E"]),
             ("a%21b\\n", &["a%21b\\n", "a%2521b%5Cn"]),
+            ("Tr0ub\"4dor&3", &["Tr0ub\"\"4dor&3", r"Tr0ub\u0026quot;4dor\u0026amp;3"]),
+            ("Tr0ub\"4dor&3", &["Tr0ub%26quot%3B4dor%26amp%3B3", "Tr0ub%255C%25224dor%25263"]),
+            ("Grüße", &[r"Gr\xc3\xbc\xc3\x9fe", "GrÃ¼Ã\u{9f}e"]),
+            ("smtp://ada:Tiger%40Lily@mail.example", &["Tiger%40Lily", "Tiger@Lily"]),
+            ("-----BEGIN KEY-----\nMC4CAQAwBQYD\n-----END KEY-----", &["MC4CAQAwBQYD"]),
             ("key🔑", &[r"key\ud83d\udd11", "key%F0%9F%94%91"]),
         ] {
             let inherited = Secrets::new([("SETTING".to_owned(), value.to_owned())].into_iter());

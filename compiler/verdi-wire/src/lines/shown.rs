@@ -81,7 +81,8 @@ impl<'r> Audience<'r> {
         let text = line.without_headers();
         let values = values(self.rules.nodes[self.node].protocol(), self.direction, text);
 
-        let mut hidden = Vec::new();
+        // A variable may span several values, such as the segments of a path.
+        let mut hidden = self.rules.secrets.variables_in(text);
         for value in &values {
             let own = &text[value.range.clone()];
             if self.rules.secrets.is_in(own) {

@@ -6,6 +6,7 @@ use crate::lines::fill::Filled;
 use crate::protocols::{Outgoing, http};
 use crate::rules::NodeId;
 use crate::watch::Halt;
+use std::time::Instant;
 use verdi_lines::term::Term;
 
 /// A request whose answer the model still waits for, although its process has closed the connection.
@@ -165,6 +166,12 @@ impl Network<'_, '_> {
     /// Whether a process has yet to respond to a request of the driver.
     pub(crate) fn owes_response(&self, node: NodeId) -> bool {
         self.open_stimuli(node) > 0
+    }
+
+    /// When the latest answer began of which a node has got only a part.
+    pub(crate) fn latest_stream(&self) -> Option<Instant> {
+        let of_nodes = self.links.values().filter(|link| link.asker().is_some());
+        of_nodes.filter_map(|link| link.open.front()?.streams_since).max()
     }
 
     /// How many requests of the driver a process has yet to respond to.

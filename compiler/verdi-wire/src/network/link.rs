@@ -103,6 +103,8 @@ pub(super) struct Exchange {
     /// Whether the model has ceased to wait for its answer.
     pub(super) is_abandoned: bool,
     pub(super) since: Instant,
+    /// When the client got the first part of its answer, if that has come in parts.
+    pub(super) streams_since: Option<Instant>,
 }
 
 pub(super) enum Stage {

@@ -167,10 +167,6 @@ impl Codec for Http {
         Ok(self.take_answer(input, has_ended))
     }
 
-    fn missing_bytes(&self) -> Option<u64> {
-        self.response.as_ref().and_then(|(_, body)| body.missing_bytes())
-    }
-
     fn stream(&mut self, input: &mut BytesMut, out: &mut Outgoing) {
         out.to_client.unsplit(input.split_to(take(&mut self.response_length)));
     }

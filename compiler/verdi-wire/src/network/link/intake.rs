@@ -89,6 +89,7 @@ impl Link {
                 line: begin,
                 rule,
                 answer: "BEGIN".to_owned(),
+                answered_at: Instant::now(),
             });
         }
         if let Some(begin) = self.predicted.apply(&request.boundaries, rule.is_some() && !hub.is_recording) {
@@ -152,6 +153,7 @@ impl Link {
             holds_answer: is_mapped,
             is_abandoned: false,
             since: Instant::now(),
+            streams_since: None,
         });
     }
 }

@@ -11,9 +11,6 @@ use std::time::Instant;
 use verdi_hir::hir::{Piece, Protocol};
 use verdi_lines::Line;
 
-/// The most missing bytes of an answer for which a recording waits before it passes on the first ones.
-const SHORT_REST_MAX: u64 = 1 << 20;
-
 impl Link {
     /// Answers the first exchange in place of a service that the model plays.
     pub(in crate::network) fn play(&mut self, response: &Filled) -> String {
@@ -38,7 +35,7 @@ impl Link {
             server.read();
             has_unread = server.input.len() > MESSAGE_MAX;
             let read = match is_sent {
-                true => self.read_answer(&mut server, hub.is_recording).map(|found| answer = found),
+                true => self.read_answer(&mut server).map(|found| answer = found),
                 false => self.read_unasked(&mut server),
             };
             read.map_err(|it| self.breach(&it, false, hub))?;
@@ -77,7 +74,7 @@ impl Link {
     }
 
     /// Reads the answer of the first exchange. Unless it is held, the client gets its parts as they come.
-    fn read_answer(&mut self, server: &mut Socket, is_recording: bool) -> Result<Option<Answer>, Breach> {
+    fn read_answer(&mut self, server: &mut Socket) -> Result<Option<Answer>, Breach> {
         if let Some(answer) = self.codec.answer(&mut server.input, server.end.is_some())? {
             return Ok(Some(answer));
         }
@@ -90,10 +87,12 @@ impl Link {
             return Ok(Some(Answer { bytes: last.to_client, ..Answer::closed() }));
         }
 
-        // A client may go on once it has the head. A recording would then have its next steps before this one.
-        let awaits_rest = is_recording && self.codec.missing_bytes().is_some_and(|it| it <= SHORT_REST_MAX);
-        if self.client.is_some() && !self.open[0].holds_answer && !awaits_rest {
+        if self.client.is_some() && !self.open[0].holds_answer {
+            let released = self.out.to_client.len();
             self.codec.stream(&mut server.input, &mut self.out);
+            if self.out.to_client.len() > released {
+                self.open[0].streams_since.get_or_insert_with(Instant::now);
+            }
         }
         Ok(None)
     }
@@ -197,7 +196,15 @@ impl Link {
         match (self.origin, line) {
             (Origin::Driver, _) => self.answer = Some(answer),
             (Origin::Node(asker), Some(line)) if !is_mapped => {
-                hub.pass(Passed { asker, service: self.service, line, rule, answer: answer.line });
+                let answered_at = first.streams_since.unwrap_or_else(Instant::now);
+                hub.pass(Passed {
+                    asker,
+                    service: self.service,
+                    line,
+                    rule,
+                    answer: answer.line,
+                    answered_at,
+                });
             }
             _ => {}
         }

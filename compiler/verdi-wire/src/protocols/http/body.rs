@@ -50,11 +50,6 @@ impl Body {
         self.next == Part::UntilClose
     }
 
-    /// How many bytes are still to come, if the headers have the length.
-    pub(super) fn missing_bytes(&self) -> Option<u64> {
-        if let Part::Content(missing) = self.next { Some(missing) } else { None }
-    }
-
     pub(super) fn is_complete(&self) -> bool {
         self.next == Part::End
     }

@@ -264,9 +264,9 @@ import socket, sys, time, web
 listener = socket.create_server(('127.0.0.1', int(sys.argv[1])))
 while connection := listener.accept()[0]:
     if web.Message(connection.makefile('rb')).head:
-        connection.sendall(b'HTTP/1.1 200 OK\r\ncontent-length: 2\r\nconnection: close\r\n\r\n')
+        connection.sendall(b'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\nconnection: close\r\n\r\n')
         time.sleep(0.1)
-        connection.sendall(b'ok')
+        connection.sendall(b'2\r\nok\r\n0\r\n\r\n')
 "#;
     let client = r#"
 import sys, web

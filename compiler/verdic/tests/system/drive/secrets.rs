@@ -43,6 +43,18 @@ fn credentials_of_http_stay_out() {
 }
 
 #[test]
+#[ignore = "needs python"]
+fn a_variable_that_spans_the_segments_of_a_path_stays_out() {
+    let mut stage = Stage::new();
+    stage.set("HOOK", "SECRET-team/it's/channel");
+    let rules = r#"http { call Post(n) = "POST /hooks/... n={n}" }"#;
+    stage.write_snippet_model("on call Post(_n: int) {}", "await Db.Post(1)", "", rules);
+
+    let snippet = "web.post(os.environ['DB'], '/hooks/' + os.environ['HOOK'], 'n=2')";
+    assert_keeps_secrets(&stage, snippet, 1, "POST /hooks/… n=2");
+}
+
+#[test]
 #[ignore = "needs python, postgresql"]
 fn columns_that_no_rule_names_stay_out() {
     let stage = Stage::new().with_postgres(None);
