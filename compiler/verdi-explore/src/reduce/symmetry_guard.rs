@@ -8,7 +8,7 @@
 //!
 //! Other reductions have their own guards. `verdi-machine/src/indexed/threads/watch.rs` validates lazy steps,
 //! `verdi-zones/src/guard.rs` zones, and `endless/guard.rs` abstract worlds.
-//! `verdi-driver/src/check/second_opinion.rs` compares the result of a reduced search with random runs.
+//! `verdi-driver/src/check/search/second_opinion.rs` compares a reduced search with random runs.
 
 mod compare;
 mod renamings;

@@ -10,6 +10,7 @@ const HEAD: &str = "\
 # All options
 
 This page lists every option of every command, including those that `--help` leaves out. \
+`check --history LOG` is another way to write `history`, and takes its options. \
 [Command line](../cli.md) explains what the commands do.
 
 <!-- Generated. To update it, run `INSTA_UPDATE=always cargo test --release --bin verdic options`. -->

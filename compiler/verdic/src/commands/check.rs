@@ -78,7 +78,7 @@ struct SubjectArgs {
         hide_short_help = true
     )]
     only_types: bool,
-    /// Replay a trace that `--out FILE --format json` or `--json` wrote
+    /// Replay a trace that `--out FILE.json` or `--json` wrote
     #[arg(
         long,
         value_name = "TRACE",

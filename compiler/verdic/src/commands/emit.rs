@@ -88,7 +88,7 @@ pub(crate) struct EmitArgs {
     model_kinds: Vec<String>,
     /// Add a counterexample as a regression test
     ///
-    /// TRACE is a file that `verdic check --out FILE --format json` wrote. This flag can be given several
+    /// TRACE is a file that `verdic check --out FILE.json` wrote. This flag can be given several
     /// times.
     #[arg(long = "test", value_name = "TRACE")]
     tests: Vec<PathBuf>,

@@ -3,6 +3,7 @@
 use crate::args::help::described;
 use crate::console::Console;
 use anyhow::Context;
+use clap::Command;
 use std::path::PathBuf;
 use verdi_driver::report::Exit;
 
@@ -16,8 +17,15 @@ pub(crate) struct ManArgs {
 pub(crate) fn run(args: &ManArgs, console: &Console) -> anyhow::Result<Exit> {
     let folder = &args.folder;
     std::fs::create_dir_all(folder)
-        .and_then(|()| clap_mangen::generate_to(described(), folder))
+        .and_then(|()| clap_mangen::generate_to(without_help(described()), folder))
         .with_context(|| format!("cannot write to `{}`", folder.display()))?;
     console.out(&format!("wrote {} and a page for each command\n", folder.join("verdic.1").display()));
     Ok(Exit::AsExpected)
+}
+
+/// Hides each subcommand `help`, which would get a page for every command.
+fn without_help(command: Command) -> Command {
+    command.mut_subcommands(
+        |inner| if inner.get_name() == "help" { inner.hide(true) } else { without_help(inner) },
+    )
 }

@@ -18,7 +18,7 @@ use verdi_driver::session::Overrides;
 #[derive(Debug, clap::Args)]
 #[command(after_long_help = EXIT_CODES)]
 pub(crate) struct ReplayArgs {
-    /// Counterexample that `verdic check --out FILE --format json` wrote
+    /// Counterexample that `verdic check --out FILE.json` wrote
     ///
     /// Pass a `.verdi` file instead to replay the tests in that file.
     #[arg(value_name = "TRACE")]

@@ -172,4 +172,9 @@ fn each_command_has_a_manual_page() {
         let text = std::fs::read_to_string(folder.path(&format!("man1/{page}.1"))).expect("it was written");
         assert!(text.contains(word), "{page}:\n{text}");
     }
+
+    for page in std::fs::read_dir(folder.path("man1")).unwrap() {
+        let name = page.unwrap().file_name();
+        assert!(!name.to_string_lossy().contains("help"), "{name:?}");
+    }
 }
