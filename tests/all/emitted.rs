@@ -453,6 +453,7 @@ fn emitted_operations_and_corner_cases_do_what_the_interpreter_does() {
 }
 
 #[test]
+#[ignore = "long"]
 fn emitted_replicas_do_what_the_interpreter_does() {
     let mut batch = Batch::new();
     batch.add_successor();

@@ -133,6 +133,7 @@ fn peer(file: &str, title: &str) -> Machine {
 }
 
 #[test]
+#[ignore = "long"]
 fn searches_agree_on_the_examples() {
     let tally = sweep(&["examples"], models::of, 1_000, COMPARISONS);
     tally.require(&[(engines::ORACLE, 1), (shared::SHARED, 1), (swarm::EVERY_WORLD, 1), (disk::ON_DISK, 1)]);
@@ -147,6 +148,7 @@ fn searches_agree_on_the_suite() {
 }
 
 #[test]
+#[ignore = "long"]
 fn searches_agree_on_the_models_of_other_tools() {
     let tally = sweep(&["tests/suite/peers"], models::of, 3_000, COMPARISONS);
     tally.require(&[

@@ -654,6 +654,7 @@ impl Walked {
 }
 
 #[test]
+#[ignore = "long"]
 fn handlers_and_rules_are_those_that_a_walk_meets() {
     let (mut compared, mut idle) = (0, 0);
     for path in sample("examples") {

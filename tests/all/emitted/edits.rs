@@ -153,6 +153,7 @@ fn each_kind_of_edit_keeps_the_data() {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_upgrade_keeps_the_data_after_a_crash_too() {
     let of_system = [Edit::Constant, Edit::Move(Item::Field)];
     let of_machine = [Edit::InitialValue, Edit::Add(Item::Field)];

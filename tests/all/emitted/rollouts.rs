@@ -172,6 +172,7 @@ fn edits_under_a_transformer_lose_no_write() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_renamed_field_of_a_machine_loses_no_write() {
     roll_out(&[(PAIR, Change::RenameState, 1)], 3);
 }

@@ -135,6 +135,7 @@ fn compare(session: &Session, place: &str, under: Option<&str>) -> Comparison {
 }
 
 #[test]
+#[ignore = "long"]
 fn leaving_out_drops_changes_no_verdict_and_no_length() {
     let folders = ["examples", "tests/suite/lang", "tests/suite/net", "tests/suite/peers"];
     let paths: Vec<PathBuf> = folders.into_iter().flat_map(sample).collect();

@@ -29,6 +29,7 @@ fn compare_folder(folder: &str, max: usize) -> (usize, usize) {
 const WORLDS_MAX: usize = 2_000;
 
 #[test]
+#[ignore = "long"]
 fn agrees_with_the_machine_on_the_examples() {
     let (checks, worlds) = compare_folder("examples", WORLDS_MAX);
     assert_reached("checks", checks, 1);

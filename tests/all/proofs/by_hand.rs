@@ -90,7 +90,7 @@ fn no_search_completes_a_proof_that_cheats() {
 }
 
 #[test]
-#[ignore = "needs z3"]
+#[ignore = "long: needs z3"]
 fn z3_accepts_no_proof_that_cheats() {
     assert_not_accepted(&programs("tests/proofs/by_hand/false"), &as_written(with_z3()));
 }
@@ -312,7 +312,7 @@ const RAFT_STRIDE: usize = 16;
 
 /// The limits of z3 count its work, so the result does not depend on the speed of the machine.
 #[test]
-#[ignore = "needs z3"]
+#[ignore = "long: needs z3"]
 fn the_conditions_of_raft_are_translated_and_some_are_decided() {
     assert!(SmtSolver::Z3.is_installed(), "z3 is not installed: pip install z3-solver");
 

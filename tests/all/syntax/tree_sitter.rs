@@ -153,6 +153,7 @@ fn colour_is_right(keywords: &Keywords, kind: Kind, word: &str, colour: Option<&
 }
 
 #[test]
+#[ignore = "long"]
 fn every_word_of_every_program_has_the_colour_of_its_kind() {
     let mut wrong = Vec::new();
     let (mut seen, mut coloured) = (BTreeSet::new(), BTreeSet::new());

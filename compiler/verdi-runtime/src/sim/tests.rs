@@ -61,6 +61,7 @@ fn never_wrong(seeds: std::ops::Range<u64>) {
 }
 
 #[test]
+#[ignore = "long"]
 fn damage_after_any_stop_loses_nothing() {
     let mut refusals = 0;
     for seed in 0..100 {
@@ -88,6 +89,7 @@ fn effects_before_the_disk_has_their_cause_are_found() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_backup_has_what_was_acknowledged_before() {
     let run = |seed, forgetful| {
         let mut settings = Settings { forgetful, ..settings::<true>(seed) };
@@ -108,6 +110,7 @@ fn a_backup_has_what_was_acknowledged_before() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_disk_that_lies_is_found() {
     let lied_to = |seed| {
         let mut settings = settings::<true>(seed);

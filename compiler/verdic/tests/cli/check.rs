@@ -1,6 +1,5 @@
 //! `verdic check`.
 
-mod generic;
 mod ladder;
 mod leaps;
 mod liveness;

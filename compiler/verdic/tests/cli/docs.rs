@@ -1,7 +1,5 @@
-//! The book, and the commands that print documentation.
+//! The commands that print documentation.
 
-#[cfg(unix)]
-mod book;
 mod explain;
 mod guide;
 mod help;

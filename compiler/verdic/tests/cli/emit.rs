@@ -2,7 +2,6 @@
 
 mod extern_machines;
 mod refusals;
-mod waits;
 
 use crate::{Folder, verdic};
 

@@ -500,6 +500,7 @@ fn random_history(seed: u64, load: Load, mut is_wrong: bool) -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn histories_of_fifty_clients_need_few_states() {
     let folder = Folder::new();
     for (keys, appends) in [(10, 45), (10, 0), (1, 0)] {

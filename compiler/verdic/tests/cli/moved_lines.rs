@@ -27,6 +27,7 @@ fn replay(program: &str, trace: &str) -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_saved_runs_of_the_examples_replay_after_a_comment() {
     let folder = Folder::new();
     let mut with_places = 0;

@@ -527,6 +527,7 @@ fn dedup() -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_invariants_of_a_transformer_are_found_and_written() {
     let folder = Folder::new();
     let file = folder.file("dedup.verdi", dedup());

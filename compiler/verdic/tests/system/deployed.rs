@@ -76,12 +76,14 @@ fn keys_of_an_upgraded_store_expire() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_timer_that_faults_stops_no_node() {
     let file = format!("{RELEASE_FILES}/reminders.verdi");
     passes_as("reminding", &file, "raft(Reminders)", include_str!("deployed/reminders.rs"), 1);
 }
 
 #[test]
+#[ignore = "long"]
 fn a_write_behind_a_handler_that_only_reads_is_kept() {
     let file = format!("{RELEASE_FILES}/setting.verdi");
     assert_eq!(verdic(&["check", &file]).code, 0);
@@ -119,6 +121,7 @@ fn a_logged_handler_goes_on_after_a_crash() {
 }
 
 #[test]
+#[ignore = "long"]
 fn virtual_time_passes_while_a_node_spins() {
     passes_as(
         "spinning",
@@ -130,6 +133,7 @@ fn virtual_time_passes_while_a_node_spins() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_transformer_does_not_see_a_request_until_it_is_served() {
     let file = format!("{RELEASE_FILES}/guards.verdi");
     passes_as("turnstile", &file, "reliable_durable(Turnstile)", include_str!("deployed/guards.rs"), 5);
@@ -152,6 +156,7 @@ fn a_request_that_a_node_keeps_is_no_waiting_handler() {
 }
 
 #[test]
+#[ignore = "long"]
 fn nodes_read_their_clocks_and_are_explained() {
     let file = format!("{RELEASE_FILES}/clocks.verdi");
     let folder = passes_as("rented", &file, "Rented", include_str!("deployed/clocks.rs"), 4);

@@ -4,3 +4,4 @@ mod extern_kinds;
 mod raft_copies;
 mod second_versions;
 mod upgrades;
+mod waits;

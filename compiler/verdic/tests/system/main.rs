@@ -1,4 +1,4 @@
-//! Tests of `verdic` with servers, solvers, emitted crates, signals and resource limits.
+//! Tests of `verdic` with servers, solvers, emitted crates, signals and resource limits, and of the book.
 //!
 //! A test that needs another tool names it in its `#[ignore]`, and panics if the tool is missing. Only tests
 //! that are marked `long` or `soak` measure time or memory.
@@ -8,10 +8,13 @@
 #[path = "../common/mod.rs"]
 mod common;
 
+#[cfg(unix)]
+mod book;
 mod deployed;
 #[cfg(unix)]
 mod drive;
 mod emit;
+mod generic;
 #[cfg(target_os = "linux")]
 mod history_limits;
 #[cfg(target_os = "linux")]

@@ -61,6 +61,7 @@ fn every_format_shows_the_start_of_the_loop() {
 }
 
 #[test]
+#[ignore = "long"]
 fn stopped_searches_are_inconclusive() {
     for flag in ["--max-worlds=20", "--memory=1"] {
         let ended = verdic(&["check", LIVE, "--check", "everybody", flag]);

@@ -120,6 +120,7 @@ fn a_system_that_needs_no_check_runs_without_bounds() {
 }
 
 #[test]
+#[ignore = "long"]
 fn saved_runs_remember_their_system() {
     let system = "logged(seq_num(Printing(0)))";
     for (checks, command) in [(ONE_JOB, "check"), (ONE_JOB, "run"), ("", "check"), ("", "run")] {

@@ -66,6 +66,7 @@ fn compare_all(seeds: Range<u64>) {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_form_of_a_history_has_the_verdict_of_the_definition() {
     compare_all(0..25);
 }

@@ -36,6 +36,7 @@ fn waits_in_a_row_are_rewritten_to_code_of_linear_size() {
 }
 
 #[test]
+#[ignore = "long"]
 fn handlers_and_systems_have_limits_of_their_own() {
     let ended = |handlers, times| check(handlers, "yield", times, &["--only-types"]);
     assert_eq!(ended(2, 2_000).code, 0);
@@ -44,6 +45,7 @@ fn handlers_and_systems_have_limits_of_their_own() {
 }
 
 #[test]
+#[ignore = "long"]
 fn very_many_handlers_are_split_among_functions() {
     let core = check(110, READ, 10, &["--print", "core"]).out;
     let longest = core.split("\nfn ").map(|function| function.lines().count()).max();

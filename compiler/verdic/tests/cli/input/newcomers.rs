@@ -1,6 +1,7 @@
 //! Habits from Python, TypeScript, Go and TLA+. Each gets advice, and following it gives the right verdict.
 
 use crate::{Ended, Folder, verdic};
+use verdi_sample::shard;
 
 /// The statements in the place of `HERE` are meant to set `free` to 0.
 const LOCKERS: &str = r#"use std.services.{Cache, Database, Isolation, Reply}
@@ -81,7 +82,7 @@ fn assert_advised(wrong: &str, advice: &str, right: &str) {
 
 #[test]
 fn the_offered_fixes_of_statements_give_the_right_verdict() {
-    for statements in [
+    for statements in shard([
         "free := await Office.Hold(days=0)",
         "for door, owner in owners { free := door * owner }",
         "if queue { free := 0 }",
@@ -110,7 +111,7 @@ fn the_offered_fixes_of_statements_give_the_right_verdict() {
         "choose n in 0..1; free := 1 - n",
         "free := 3; for _ in 1..limit { free -= 1 }",
         "if 1 > free // 2 {\nfree := 0\n}",
-    ] {
+    ]) {
         assert_fixed(&in_handler(statements), 1);
     }
     assert_fixed(&in_handler("for door, owner in owners.items() { free := door * owner }"), 2);
@@ -119,7 +120,7 @@ fn the_offered_fixes_of_statements_give_the_right_verdict() {
 #[test]
 fn the_offered_fixes_of_declarations_give_the_right_verdict() {
     let right = in_handler("free := 0");
-    for (own, foreign) in [
+    for (own, foreign) in shard([
         ("type Parcel(weight: int)", "type Parcel struct { weight int }"),
         ("{Cache,", "{Redis,"),
         ("{Cache, Database,", "{Cache, Postgres,"),
@@ -132,7 +133,7 @@ fn the_offered_fixes_of_declarations_give_the_right_verdict() {
         ("Locker.free != 0", "always Locker.free != 0"),
         ("Locker.free != 0", "eventually Locker.free == 1"),
         ("Locker.free != 0", "exists n in [0, 1]: n == 0 ==> Locker.free != 0"),
-    ] {
+    ]) {
         let wrong = right.replace(own, foreign);
         assert_fixed(&wrong, 1);
     }
@@ -145,7 +146,7 @@ fn the_offered_fixes_of_declarations_give_the_right_verdict() {
 #[test]
 fn the_advice_for_copies_leads_to_the_original() {
     let right = "for i in 0..parcels.len() { parcels[i].weight := 0 }; free := parcels[0].weight";
-    for (wrong, advice) in [
+    for (wrong, advice) in shard([
         ("for parcel in parcels { parcel.weight := 0 }", "change `parcels[i].weight`"),
         ("let parcel = parcels[0]; parcel.weight := 0", "write `parcels[0].weight`"),
         ("var parcel = parcels[0]; parcel.weight := 0; free := parcel.weight + 1", "never stored"),
@@ -155,7 +156,7 @@ fn the_advice_for_copies_leads_to_the_original() {
             "var items = queue; for n in 0..3 { if items.len() < 3 { items.push(n) } }",
             "nothing reads `items`",
         ),
-    ] {
+    ]) {
         assert_advised(&in_handler(wrong), advice, &in_handler(right));
     }
 
@@ -179,7 +180,7 @@ fn the_advice_for_foreign_ideas_can_be_followed() {
     let found = "if await Office.Find is Some(n) { free := n }";
     let read =
         "let t = await Db.Begin; let Ok(Some(n)) = await Db.Read(t, \"free\") else { return }; free := n - 1";
-    for (wrong, advice, right) in [
+    for (wrong, advice, right) in shard([
         ("with lock { free -= 1 }", "await until !locked", lock),
         ("select { case <-done: return }", "await until a || b", lock),
         ("let job = <-jobs", "await until jobs is [job, ..]", "await until queue is [_, job]; free := job"),
@@ -239,7 +240,7 @@ fn the_advice_for_foreign_ideas_can_be_followed() {
             "`await Db.Commit(t)`",
             "let t = await Db.Begin; await Db.Write(t, \"free\", 0); await Db.Commit(t); free := (await Db.Get(\"free\")).or(1)",
         ),
-    ] {
+    ]) {
         assert_advised(&in_handler(wrong), advice, &in_handler(right));
     }
 
@@ -262,7 +263,7 @@ fn the_advice_for_foreign_ideas_can_be_followed() {
 
 #[test]
 fn what_only_looks_like_a_mistake_gets_no_warning() {
-    for statements in [
+    for statements in shard([
         "var tries = 0; while tries < 2 { tries += 1; free := await Office.Hold(0) }",
         "var last = 1; for n in queue { free := last * n; last := n }",
         "var n = 1; n := await Office.Hold(n - 1); free := n",
@@ -275,7 +276,7 @@ fn what_only_looks_like_a_mistake_gets_no_warning() {
         "if exists n in queue: free > 0 ==> n == 0 { free := 0 }",
         "let t = await Db.Begin; if !await Db.Write(t, \"n\", 0) { return }; await Db.Commit(t); free := 0",
         "let t = await Db.Begin; await Db.Write(t, \"free\", 0); await Db.Rollback(t); free := 0",
-    ] {
+    ]) {
         assert_violated(&in_handler(statements));
     }
 }

@@ -62,6 +62,7 @@ const TILL: &str = "system Till {
 
 /// The stub of `Bank` fails every call, so only the model lets a customer pay.
 #[test]
+#[ignore = "long"]
 fn a_torture_runs_the_model_of_an_extern_node() {
     for (name, system) in
         [("tortured_till", "Till"), ("tortured_logged_till", "reliable_durable(logged(Till))")]

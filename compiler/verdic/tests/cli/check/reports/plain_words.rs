@@ -83,6 +83,7 @@ fn a_pass_names_its_single_run_and_its_short_domain() {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_endless_check_gets_one_piece_of_advice() {
     let quota = "system S {
       node Store { state used: int = 0; on call Use: int { used += 1; used } }

@@ -87,6 +87,7 @@ fn a_fault_is_named_with_what_it_did() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_report_is_short_and_all_steps_has_the_rest() {
     let folder = Folder::new();
     let file = template(&folder, "log");

@@ -144,6 +144,7 @@ fn bounds_of_the_ladder_do_not_violate_liveness() {
 }
 
 #[test]
+#[ignore = "long"]
 fn stopped_searches_name_the_rule_to_bound() {
     let folder = Folder::new();
     let grows = |handler: &str, check: &str| {

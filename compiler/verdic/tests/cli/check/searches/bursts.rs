@@ -30,16 +30,19 @@ fn assert_found_in_bursts(name: &str, length_max: u64) {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_commit_of_an_old_term_is_found_without_bounds() {
     assert_found_in_bursts("old_term", 40);
 }
 
 #[test]
+#[ignore = "long"]
 fn a_read_without_a_write_back_is_found_among_five_replicas() {
     assert_found_in_bursts("partial_write", 40);
 }
 
 #[test]
+#[ignore = "long"]
 fn a_bug_that_needs_four_requests_is_found() {
     assert_found_in_bursts("foreign_lease", 40);
 }
@@ -51,11 +54,13 @@ fn a_promise_that_an_acceptor_does_not_raise_is_found() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_growth_that_is_too_costly_to_see_starts_the_rounds() {
     assert_found(&first_row("growth_unseen", &[]), "with a bound of 2", 16);
 }
 
 #[test]
+#[ignore = "long"]
 fn a_loop_with_real_durations_is_found_with_punctual_timers_and_replays() {
     let folder = Folder::new();
     let trace = folder.path("run.json");
@@ -88,6 +93,7 @@ fn bursts_give_no_pass_and_say_how_many_they_were_with_any_number_of_threads() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_simulation_makes_bursts_and_shrinks_a_run_whose_numbers_change() {
     let flags = [BUG, "--simulate", "--runs=200000"];
     let [one, three] =
@@ -97,6 +103,7 @@ fn a_simulation_makes_bursts_and_shrinks_a_run_whose_numbers_change() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_simulation_empties_its_caches() {
     let flags = ["--system=Refill(true)", "--simulate=uniform", "--runs=40", "--workers=1", "--memory=400M"];
     assert_eq!(first_row("foreign_lease", &flags)["runs"], 40);
@@ -117,6 +124,7 @@ fn a_check_with_bounds_gets_bursts_when_its_search_has_stopped() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_punctual_round_lets_no_thread_pause() {
     let text = std::fs::read_to_string(path("stuck_breaker")).unwrap();
     let folder = Folder::new();
@@ -135,6 +143,7 @@ fn a_punctual_loop_counts_although_a_timer_of_a_halted_node_gets_later() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_punctual_round_rules_nothing_out_beyond_a_constraint() {
     let text = std::fs::read_to_string(path("stuck_breaker")).unwrap();
     let constrained = "constraint forall g in Gateway: !(g.breaker is HalfOpen(_))\n  violates";

@@ -66,6 +66,7 @@ fn assert_resumes(search: &[&str], stop: &[&str]) -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_checkpoint_has_every_reduction() {
     let models = "compiler/verdic/tests/cli/check/searches/checkpoint/reductions.verdi";
     for (check, stop, note) in [

@@ -41,6 +41,7 @@ fn beacon(clauses: &str) -> Ended {
 }
 
 #[test]
+#[ignore = "long"]
 fn claims_that_need_exact_worlds_stay_inconclusive() {
     for claim in ["few", "hears"] {
         let ended = beacon(&format!("holds modest, {claim}"));

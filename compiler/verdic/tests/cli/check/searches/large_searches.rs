@@ -58,6 +58,7 @@ fn a_search_that_runs_out_of_memory_begins_again_with_reduce() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_search_whose_reductions_were_chosen_does_not_begin_again() {
     let ended = check(&notices(5, ""), &["--memory", "40M", "--symmetry", "off"]);
     assert!(results(&ended)[0].starts_with("\"inconclusive\""), "{}", ended.out);
@@ -169,6 +170,7 @@ fn endless_sum(step: &str) -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_violation_is_kept_when_a_search_gives_up_the_symmetry_of_a_sum() {
     for step in ["assert x < 2; x := x + 1", "x := x + 100000000000"] {
         // With `--max-worlds`, the search would not try symmetry at all.

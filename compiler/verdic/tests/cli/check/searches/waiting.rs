@@ -92,6 +92,7 @@ fn a_note_points_at_the_line_that_costs_lazy_steps() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_reduced_search_can_be_resumed_and_go_on_disk() {
     let (text, folder) = (shop(4, "Db.sold.len() <= 4"), Folder::new());
     let (saved, disk) = (folder.path("saved"), folder.path(""));

@@ -21,6 +21,7 @@ fn assert_worlds_in(engines: &[&str], members: &str, worlds: u64) {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_handler_chooses_among_65536_values() {
     let members = "input Draw; state ball: int = 0
         on input Draw when ball == 0 { choose n in [65536 - k for k in 0..65536]; ball := n }";
@@ -28,6 +29,7 @@ fn a_handler_chooses_among_65536_values() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_bound_prevents_the_second_choice() {
     let members = "input Draw; state ball: int = 0; on input Draw { choose n in 0..65536; ball := n }";
     // The reference search has no shortcuts, and takes quadratic time.

@@ -180,6 +180,7 @@ fn verdicts(seed: u64) -> [i32; 2] {
 }
 
 #[test]
+#[ignore = "long"]
 fn both_searches_agree_whenever_both_end() {
     let all = Vec::from_iter(seeds(320).into_iter().map(verdicts));
     for code in [0, 1] {

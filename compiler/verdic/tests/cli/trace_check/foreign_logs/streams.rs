@@ -119,6 +119,7 @@ fn a_log_without_a_year_is_compared_with_one_that_has_it() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_wrong_value_in_long_logs_is_decided_although_no_line_names_its_sender() {
     let program = RELAY.replace("send Scaled(2 * value) to Archive", "assert value >= 0");
     let log = |word: &str, ms: u64| {

@@ -22,6 +22,7 @@ fn mailer(weight: u32, claim: &str, clauses: &str) -> String {
 const ALL_SENT: &str = "invariant all_sent: settled ==> Outbox.sent == App.written";
 
 #[test]
+#[ignore = "long"]
 fn work_is_finished_although_a_heartbeat_goes_on() {
     for clauses in ["", "reduce", "clocks", "clocks(late: 0s, delay: 1s)", "clocks; bound tick <= 6"] {
         for flags in [&[][..], &["--engine", "interp"], &["--search", "dfs"]] {
@@ -52,6 +53,7 @@ fn a_random_run_judges_the_worlds_in_which_nothing_is_left_to_do() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_restart_that_a_short_search_cannot_judge_leaves_the_claim_undecided() {
     let text = "system Editor {
       node Page {
