@@ -73,7 +73,7 @@ impl Secrets {
         self.insert(value, true);
     }
 
-    /// Adds a value, and the parts of it that a program may use alone: its lines, and the passwords of its URLs.
+    /// Adds a value, and the parts that a program may use alone: its lines, and the passwords of its URLs.
     fn insert(&mut self, value: &str, is_secret: bool) {
         for password in url_passwords(value).map(|range| &value[range]) {
             self.insert_part(password, true);
