@@ -20,7 +20,7 @@ use crate::trace::Layer;
 use crate::{Error, ladder};
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use verdi_diagnostics::Diagnostic;
+use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_hir::hir::Check;
 use verdi_hir::lower;
 
@@ -31,6 +31,26 @@ pub struct CommandResult {
     pub report: Report,
     /// Errors that only lowering reveals: in arguments, bounds and domains.
     pub diagnostics: Vec<Diagnostic>,
+}
+
+/// The error for files without a check or a test. A job in CI must not pass on them.
+pub fn nothing_to_check(session: &Session, runs_tests: bool) -> Option<Diagnostic> {
+    let has_tests = runs_tests && session.tests().next().is_some();
+    if session.checks().next().is_some() || has_tests {
+        return None;
+    }
+
+    let own = |span: &Span| !session.is_library(span.file);
+    let system = session.program.systems.values().find(|system| own(&system.span));
+    let span =
+        system.map(|it| it.span).or_else(|| session.files.ids().map(|it| Span::new(it, 0, 0)).find(own))?;
+    let name = system.map_or("Name", |it| it.name.as_str());
+    let error = Diagnostic::error(codes::V0703, span, "nothing was checked, because there is no `check`");
+    Some(
+        error
+            .note(format!("add one, such as `check \"it is safe\" {name} {{ under async }}`"))
+            .note("to look only for errors, pass `--only-types`"),
+    )
 }
 
 /// Runs the selected checks. Without `--check`, also runs the tests.

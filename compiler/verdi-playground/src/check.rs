@@ -7,7 +7,7 @@ use serde_json::{Value as Json, json};
 use std::sync::Arc;
 use verdi_diagnostics::render::{Style, human, wrap};
 use verdi_diagnostics::{Diagnostic, Files};
-use verdi_driver::commands::check_all;
+use verdi_driver::commands::{check_all, nothing_to_check};
 use verdi_driver::options::CheckOptions;
 use verdi_driver::render::{check_text, report_json, summary_line, table_text, test_text, verdict_text};
 use verdi_driver::report::{CheckReport, Exit, Row, TestOutcome, TestReport};
@@ -22,23 +22,21 @@ const STYLE: &Style = &Style::PLAIN;
 pub(crate) fn run(session: &Arc<Session>, on_update: &dyn Fn(Json)) -> anyhow::Result<Json> {
     let mut reporter = PageReporter { session, on_update, diagnostics: Vec::new() };
     reporter.add_diagnostics(session.diagnostics.clone());
+
+    let options = CheckOptions::default();
     let CommandResult { report, diagnostics } = if session.has_errors() {
         CommandResult::default()
+    } else if let Some(error) = nothing_to_check(session, options.tests) {
+        CommandResult { diagnostics: vec![error], ..CommandResult::default() }
     } else {
-        check_all(session, &CheckOptions::default(), &mut reporter)?
+        check_all(session, &options, &mut reporter)?
     };
     reporter.add_diagnostics(diagnostics);
 
     let diagnostics = reporter.diagnostics;
     let has_errors = diagnostics.iter().any(Diagnostic::is_error);
     let exit = if has_errors { Exit::BadInput } else { report.exit() };
-    let summary = if has_errors {
-        "the program has errors".to_owned()
-    } else if report.checks.is_empty() && report.tests.is_empty() {
-        "the program has no errors, but it has no checks or tests to run".to_owned()
-    } else {
-        summary_line(&report, STYLE)
-    };
+    let summary = if has_errors { "the program has errors".to_owned() } else { summary_line(&report, STYLE) };
 
     Ok(json!({
         "summary": summary,

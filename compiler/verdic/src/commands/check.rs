@@ -15,8 +15,8 @@ use history::HistoryFlags;
 use std::path::PathBuf;
 use std::sync::Arc;
 use verdi_diagnostics::render::sarif;
-use verdi_diagnostics::{Diagnostic, Severity, Span, codes};
-use verdi_driver::commands::{check_all, ladder_all, problems, replay_trace};
+use verdi_diagnostics::{Diagnostic, Severity};
+use verdi_driver::commands::{check_all, ladder_all, nothing_to_check, problems, replay_trace};
 use verdi_driver::fs::Disk;
 use verdi_driver::options::{CheckOptions, headings};
 use verdi_driver::render::{coverage_text, findings, junit, ladder_text, lcov, report_json, summary_line};
@@ -211,7 +211,7 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
     if session.has_errors() {
         return finish(args, console, &session, session.diagnostics.clone(), Report::default());
     }
-    if let Some(error) = nothing_to_check(&session, args) {
+    if let Some(error) = nothing_to_check(&session, args.options.tests && !args.subject.ladder) {
         let diagnostics = session.diagnostics.iter().cloned().chain([error]).collect();
         return finish(args, console, &session, diagnostics, Report::default());
     }
@@ -256,26 +256,6 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
     let mut all = session.diagnostics.clone();
     all.append(&mut reporter.warnings);
     finish(args, console, &session, all, report)
-}
-
-/// The error for files without a check or a test. A job in CI must not pass on them.
-fn nothing_to_check(session: &Session, args: &CheckArgs) -> Option<Diagnostic> {
-    let has_tests = args.options.tests && !args.subject.ladder && session.tests().next().is_some();
-    if session.checks().next().is_some() || has_tests {
-        return None;
-    }
-
-    let own = |span: &Span| !session.is_library(span.file);
-    let system = session.program.systems.values().find(|system| own(&system.span));
-    let span =
-        system.map(|it| it.span).or_else(|| session.files.ids().map(|it| Span::new(it, 0, 0)).find(own))?;
-    let name = system.map_or("Name", |it| it.name.as_str());
-    let error = Diagnostic::error(codes::V0703, span, "nothing was checked, because there is no `check`");
-    Some(
-        error
-            .note(format!("add one, such as `check \"it is safe\" {name} {{ under async }}`"))
-            .note("to look only for errors, pass `--only-types`"),
-    )
 }
 
 fn only_types(args: &CheckArgs, console: &Console, session: &Arc<Session>) -> anyhow::Result<Exit> {
