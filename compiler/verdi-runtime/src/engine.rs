@@ -14,6 +14,8 @@ mod meeting;
 mod report;
 mod requests;
 mod resending;
+#[cfg(test)]
+mod return_tests;
 mod status;
 #[cfg(test)]
 mod tests;

@@ -53,6 +53,9 @@ pub(super) struct Peer {
     pub(super) repair: Option<(Option<u64>, Option<i64>, Duration)>,
     /// The marks of the newest start in which this node has met it.
     marks: Vec<u64>,
+    /// The starts that it counts for this node, if it has ever shown that this node lost a folder. Its last
+    /// standing may not show that, because a visit can arrive after a later answer.
+    starts_after_loss: Option<u64>,
     /// A term that already had a leader when this node learnt of that start. No leader keeps its term through a restart.
     barred_term: Option<i64>,
     /// When the last visit began.
@@ -75,6 +78,7 @@ impl Peer {
             has_other_time: false,
             repair: None,
             marks: Vec::new(),
+            starts_after_loss: None,
             barred_term: None,
             visited_at: Duration::ZERO,
             next_visit: (!trusted).then_some(Duration::ZERO),
@@ -300,7 +304,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             Some(verdict) => verdict.map_err(|objection| objection.explain(node.name(), self.has_members())),
             None => Err("the disk of the other node has failed".into()),
         };
+
         let peer = &mut self.peers[node.index()];
+        peer.starts_after_loss = peer.starts_after_loss.max(other.starts_after_loss(self.node.me().name()));
         (peer.standing, peer.absence) = (Some(other), None);
         if peer.accepted.replace(judged.clone()).as_ref() != Some(&judged)
             && let Err(reason) = &judged
@@ -451,9 +457,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     /// A node that stores nothing and comes back with a new folder has merely rebooted, as far as the model
     /// goes.
     fn run_first_event(&mut self, now: Duration) {
-        let me = self.node.me();
-        let starts = self.accepted().filter_map(|other| other.starts_after_loss(me.name())).max();
-        let Some(starts) = starts.filter(|_| !P::keeps_state(me)) else {
+        let talking = self.others().filter(|node| self.talks_to(*node));
+        let starts = talking.filter_map(|node| self.peers[node.index()].starts_after_loss).max();
+        let Some(starts) = starts.filter(|_| !P::keeps_state(self.node.me())) else {
             self.happen(Event::Start, now);
             return;
         };
