@@ -521,8 +521,12 @@ check \"it\" S { under async; bound input <= 3 per node }
 
 #[test]
 fn a_property_that_faults_is_not_proved() {
-    let claim = "eventually Server.done || 1 / (1 - Server.stage) == 7";
-    assert!(!compare_each(&caller(&[("rest", "send Done to Server"), ("claim", claim)]))[0].holds);
+    let in_goal = "eventually Server.done || 1 / (1 - Server.stage) == 7";
+    let in_trigger = "1 / (1 - Server.stage) == 1 ~> Server.done";
+    for claim in [in_goal, in_trigger] {
+        let text = caller(&[("rest", "send Done to Server"), ("claim", claim)]);
+        assert!(!compare_each(&text)[0].holds, "{claim}");
+    }
 }
 
 #[test]

@@ -468,6 +468,12 @@ fn a_transformer_is_proved_whatever_the_rule_for_inputs_is() {
 }
 
 #[test]
+fn a_step_may_not_call_the_subject_again_and_drop_the_messages_of_the_first_call() {
+    const TWICE: &str = "let _ = inner.input(i, c); emit(inner.input(i, c))";
+    assert!(!refines(&prove_changed(("seq_num", &[("emit(inner.input(i, c))", TWICE)]))));
+}
+
+#[test]
 fn a_rule_that_reads_packets_after_its_event_is_refused() {
     let echo = "let back = packet(p.dst, p.src, p.body); if back in packets { packets.add(back) }";
     for rest in [
