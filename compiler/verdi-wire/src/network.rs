@@ -508,7 +508,9 @@ impl<'a, 'w> Network<'a, 'w> {
             let output = process.output();
             if !output.is_empty() && process.status().is_some() == has_any_ended {
                 lines.push(format!("`{}` printed:", self.hub.rules.name(*node)));
-                lines.extend(output.iter().map(|line| format!("  {}", self.hub.rules.secrets.scrub(line))));
+                for line in &output {
+                    lines.push(format!("  {}", self.hub.rules.secrets.scrub(line).replace('\t', "  ")));
+                }
             }
         }
         lines

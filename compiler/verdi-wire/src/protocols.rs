@@ -178,11 +178,12 @@ pub(crate) enum Breach {
 
 impl Breach {
     fn at(bytes: &[u8]) -> Self {
-        const SHOWN_MAX: usize = 40;
+        // An error shows only the start, but a secret there has to be whole to be masked.
+        const KEPT_MAX: usize = 1 << 14;
         match bytes {
             // A handshake or an alert.
             [0x15 | 0x16, 0x03, ..] => Self::Tls,
-            _ => Self::Garbled(bytes[..bytes.len().min(SHOWN_MAX)].escape_ascii().to_string()),
+            _ => Self::Garbled(bytes[..bytes.len().min(KEPT_MAX)].escape_ascii().to_string()),
         }
     }
 }

@@ -43,7 +43,8 @@ impl Tally {
         {
             return;
         }
-        let summary = rules.secrets.scrub(&summary(protocol, &passed.line.text));
+        let line = rules.secrets.without_variables(&passed.line.text);
+        let summary = rules.secrets.scrub(&summary(protocol, &line));
         if self.unchecked.len() < KINDS_MAX && is_write(protocol, &passed.line.text) {
             self.writes.insert(summary.clone());
         }

@@ -9,11 +9,12 @@ const PADDING: [&str; 5] = ["'", "\"", "\\", "%5c", "%255c"];
 const PADDING_MAX: usize = 8;
 
 /// The characters that have other spellings than their numbers.
-const NAMED: [(char, &[&str]); 9] = [
+const NAMED: [(char, &[&str]); 10] = [
     (' ', &["+", "%2b"]),
-    ('\t', &[" ", "\\t"]),
-    ('\n', &[" ", "\\n"]),
-    ('\r', &[" ", "", "\\r"]),
+    ('+', &[" "]),
+    ('\t', &[" ", "\\t", "%5ct"]),
+    ('\n', &[" ", "\\n", "%5cn"]),
+    ('\r', &[" ", "", "\\r", "%5cr"]),
     ('"', &["&quot;"]),
     ('\'', &["&apos;", "&#039;"]),
     ('&', &["&amp;"]),
@@ -21,17 +22,30 @@ const NAMED: [(char, &[&str]); 9] = [
     ('>', &["&gt;"]),
 ];
 
-/// Where a text has a value in any spelling.
-pub(super) fn occurrences(text: &str, value: &str) -> Vec<Range<usize>> {
-    // No escape changes a word, so this rules out most texts at once.
-    let mut words = value.split(|sign: char| !sign.is_ascii_alphanumeric());
-    if !words.all(|word| text.contains(word)) {
-        return Vec::new();
+/// A value, with the ways to write each of its characters.
+pub(super) struct Spellings {
+    pub(super) value: String,
+    characters: Vec<(char, Vec<String>)>,
+}
+
+impl Spellings {
+    pub(super) fn of(value: &str) -> Self {
+        let characters = value.chars().map(|sign| (sign, escapes(sign))).collect();
+        Self { value: value.to_owned(), characters }
     }
 
-    let characters = Vec::from_iter(value.chars().map(|sign| (sign, escapes(sign))));
-    let occurrence = |(start, _)| Some(start..end_of(&characters, text, start)?);
-    text.char_indices().filter_map(occurrence).collect()
+    /// Where a text has the value in any spelling.
+    pub(super) fn occurrences(&self, text: &str) -> Vec<Range<usize>> {
+        // No escape changes a word, so this rules out most texts at once.
+        let mut words = self.value.split(|sign: char| !sign.is_ascii_alphanumeric());
+        let lacks_escapes = || text.is_ascii() && !text.contains(['%', '\\', '&']);
+        if !words.all(|word| text.contains(word)) || !self.value.is_ascii() && lacks_escapes() {
+            return Vec::new();
+        }
+
+        let occurrence = |(start, _)| Some(start..end_of(&self.characters, text, start)?);
+        text.char_indices().filter_map(occurrence).collect()
+    }
 }
 
 /// Whether a text ends with an escape whose last character is a letter or a digit, such as `%3D` or `\n`.
@@ -98,6 +112,9 @@ fn escapes(sign: char) -> Vec<String> {
         in_json,
         // A server may read a header as Latin-1.
         sign.to_string().bytes().map(char::from).collect(),
+        // Python writes these.
+        format!("\\x{number:02x}"),
+        format!("\\U{number:08x}"),
         format!("&#{number};"),
         format!("&#x{number:x};"),
     ];

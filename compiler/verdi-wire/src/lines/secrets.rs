@@ -2,8 +2,8 @@
 //!
 //! These are heuristics. Reports do not rest on them, because they show only what the rules name.
 
-use super::escapes::{ends_with_escape, occurrences};
-use super::values::{Value, is_trivial};
+use super::escapes::{Spellings, ends_with_escape};
+use super::values::{Value, is_name, is_trivial};
 use percent_encoding::percent_decode_str;
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -49,20 +49,25 @@ const SHORT_VARIABLE_MAX: usize = 8;
 
 const PATH_TOKEN_MIN: usize = 20;
 
+/// The shortest segment of a variable's web address that may be a token, as in that of a webhook.
+const URL_TOKEN_MIN: usize = 8;
+
 /// The values of the environment, which the processes inherit.
 pub(crate) struct Secrets {
-    /// Each with whether it is a plain word in a variable with a harmless name, such as the name of a user.
-    variables: BTreeSet<(String, bool)>,
+    variables: Vec<Spellings>,
+    /// The plain words in variables with harmless names, such as the name of a user.
+    words: BTreeSet<String>,
 }
 
 impl Secrets {
     pub(crate) fn new(environment: impl Iterator<Item = (String, String)>) -> Self {
-        let mut secrets = Self { variables: BTreeSet::new() };
+        let mut secrets = Self { variables: Vec::new(), words: BTreeSet::new() };
         for (name, value) in environment {
-            let is_path = value.starts_with('/') && (name == "PWD" || !suggests_secret(&name));
-            let is_of_desktop = name.starts_with("XDG_") || name.ends_with("SESSION");
-            if !is_path && !is_of_desktop {
-                secrets.insert(&value, suggests_secret(&name));
+            let is_of_session =
+                name.starts_with("XDG_") || ["PWD", "DESKTOP_SESSION", "GDMSESSION"].contains(&name.as_str());
+            let is_secret = suggests_secret(&name);
+            if !is_of_session && (is_secret || !is_path(&value)) {
+                secrets.insert(&value, is_secret);
             }
         }
         secrets
@@ -73,22 +78,39 @@ impl Secrets {
         self.insert(value, true);
     }
 
-    /// Adds a value, and the parts that a program may use alone: its lines, and the passwords of its URLs.
+    /// Adds a value, and the parts that a program may use alone: the lines of a key, and the passwords and
+    /// tokens of URLs.
     fn insert(&mut self, value: &str, is_secret: bool) {
-        for password in url_passwords(value).map(|range| &value[range]) {
-            self.insert_part(password, true);
-            self.insert_part(&percent_decode_str(password).decode_utf8_lossy(), true);
+        for range in url_passwords(value) {
+            // A password that repeats the scheme or the user, as in `amqp://guest:guest@`, is a plain word.
+            let before = value[..range.start].rsplit('@').next().unwrap_or_default();
+            let password = &value[range];
+            self.insert_part(password, !before.contains(password));
         }
-        for part in value.lines().chain([value]) {
-            self.insert_part(part.trim(), is_secret);
+        for token in url_tokens(value) {
+            self.insert_part(token, true);
         }
+
+        if is_secret || value.contains("-----BEGIN") {
+            for line in value.lines() {
+                self.insert_part(line.trim(), is_secret);
+            }
+        }
+        self.insert_part(value.trim(), is_secret);
     }
 
+    /// Lines show URLs decoded, so a part that a program puts there unchanged has a second form.
     fn insert_part(&mut self, part: &str, is_secret: bool) {
         let length_min = if is_secret { SECRET_VARIABLE_MIN } else { VARIABLE_MIN };
-        if part.len() >= length_min && !is_trivial(part) {
-            let is_word = !is_secret && part.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_');
-            self.variables.insert((part.to_owned(), is_word));
+        for form in [part, &percent_decode_str(part).decode_utf8_lossy()] {
+            if form.len() < length_min || is_trivial(form) {
+                continue;
+            }
+            if !is_secret && form.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_') {
+                self.words.insert(form.to_owned());
+            } else if self.variables.iter().all(|known| known.value != form) {
+                self.variables.push(Spellings::of(form));
+            }
         }
     }
 
@@ -100,9 +122,10 @@ impl Secrets {
     /// Where a text has such values. A short one counts only as a whole word.
     pub(super) fn variables_in(&self, text: &str) -> Vec<Range<usize>> {
         let mut found = Vec::new();
-        for (value, _) in self.variables.iter().filter(|(_, is_word)| !is_word) {
+        for spellings in &self.variables {
+            let value = &spellings.value;
             let counts = |it: &Range<usize>| value.len() > SHORT_VARIABLE_MAX || is_whole(value, text, it);
-            found.extend(occurrences(text, value).into_iter().filter(counts));
+            found.extend(spellings.occurrences(text).into_iter().filter(counts));
         }
         found
     }
@@ -114,8 +137,7 @@ impl Secrets {
         let mut found = self.variables_in(line);
         for Value { range, label, is_name } in values {
             let text = &line[range.clone()];
-            let is_variable =
-                self.is_in(text) || !is_name && self.variables.iter().any(|(value, _)| value == text);
+            let is_variable = self.is_in(text) || !is_name && self.words.contains(text);
             let is_labelled = match label {
                 Some(label) => is_secret_label(label, &line[..range.start]),
                 // XML and the parts of a form have their labels inside.
@@ -132,6 +154,11 @@ impl Secrets {
             }
         }
         found
+    }
+
+    /// A text with `…` for the values of variables. Once it is cut or shortened, they cannot be found.
+    pub(crate) fn without_variables(&self, text: &str) -> String {
+        masked(text, self.variables_in(text))
     }
 
     /// Any text, with `…` for its likely secrets.
@@ -230,6 +257,19 @@ fn value_after(text: &str, word: Range<usize>) -> Option<Range<usize>> {
     Some(start..start + length.unwrap_or(bare.len()))
 }
 
+/// Whether a value is a path. A key in Base64 may begin with a slash too, but then with no name.
+fn is_path(value: &str) -> bool {
+    value.strip_prefix('/').and_then(|rest| rest.split(['/', ':']).next()).is_some_and(is_name)
+}
+
+/// The segments of the path of a web address that no programmer has written.
+fn url_tokens(value: &str) -> impl Iterator<Item = &str> {
+    let address = value.strip_prefix("https://").or_else(|| value.strip_prefix("http://"));
+    let without_query = address.and_then(|it| it.split(['?', '#', ' ', ',', '\n']).next());
+    let segments = without_query.unwrap_or_default().split('/').skip(1);
+    segments.filter(|segment| segment.len() >= URL_TOKEN_MIN && !is_name(segment))
+}
+
 /// The passwords in `scheme://user:password@host`.
 fn url_passwords(text: &str) -> impl Iterator<Item = Range<usize>> {
     text.match_indices("://").filter_map(|(at, scheme_end)| {
@@ -284,7 +324,13 @@ mod tests {
             ("Grüße", &[r"Gr\xc3\xbc\xc3\x9fe", "GrÃ¼Ã\u{9f}e"]),
             ("smtp://ada:Tiger%40Lily@mail.example", &["Tiger%40Lily", "Tiger@Lily"]),
             ("-----BEGIN KEY-----\nMC4CAQAwBQYD\n-----END KEY-----", &["MC4CAQAwBQYD"]),
-            ("key🔑", &[r"key\ud83d\udd11", "key%F0%9F%94%91"]),
+            ("key🔑", &[r"key\ud83d\udd11", "key%F0%9F%94%91", r"key\U0001f511"]),
+            ("Zeb\u{a0}ra", &[r"Zeb\xa0ra"]),
+            ("two\tcolumns", &["two%5Ctcolumns"]),
+            ("Zebra9+Quux7", &["Zebra9 Quux7"]),
+            ("Zebra9%2BQuux7%3D", &["Zebra9+Quux7="]),
+            ("/Zebra9Quux7", &["%2FZebra9Quux7"]),
+            ("https://hooks.example/services/Quux7Kite3?wait=1", &["Quux7Kite3"]),
         ] {
             let inherited = Secrets::new([("SETTING".to_owned(), value.to_owned())].into_iter());
             let mut of_request = Secrets::new(std::iter::empty());
@@ -298,6 +344,23 @@ mod tests {
                     assert!(secrets.among(form, &[], false).contains(&(0..form.len())), "{form}");
                 }
             }
+        }
+    }
+
+    #[test]
+    fn settings_stay_and_secrets_go_whatever_their_variables_are_called() {
+        for (name, value, text, expected) in [
+            ("ADMIN_SESSION", "Zebra9Quux7", "v=Zebra9Quux7", "v=…"),
+            ("DESKTOP_SESSION", "gnome-xorg", "gnome-xorg", "gnome-xorg"),
+            ("PREFIX", "/api/v1", "GET /api/v1/cart", "GET /api/v1/cart"),
+            ("API", "https://shop.example/checkout/v2", "GET /checkout/v2", "GET /checkout/v2"),
+            ("BROKER", "amqp://guest:guest@localhost", "POST /guest/cart", "POST /guest/cart"),
+            ("DB", "postgresql://app:postgres@localhost", "role postgres", "role postgres"),
+            ("BROKERS", "amqp://a:tiger@one,amqp://a:tiger@two", "tiger", "…"),
+            ("CONFIG", "{\n  \"unit\": \"usd\"\n}", r#"{"unit": "usd"}"#, r#"{"unit": "usd"}"#),
+        ] {
+            let secrets = Secrets::new([(name.to_owned(), value.to_owned())].into_iter());
+            assert_eq!(secrets.scrub(text), expected, "{name}");
         }
     }
 

@@ -98,7 +98,7 @@ impl Process {
         let (mut printed, _) = waited.unwrap_or_else(PoisonError::into_inner);
         let text = String::from_utf8_lossy(printed.last.make_contiguous());
         let lines: Vec<&str> = text.trim_end().lines().collect();
-        lines[lines.len().saturating_sub(LINES_SHOWN)..].iter().map(|line| line.replace('\t', "  ")).collect()
+        lines[lines.len().saturating_sub(LINES_SHOWN)..].iter().map(|line| (*line).to_owned()).collect()
     }
 }
 

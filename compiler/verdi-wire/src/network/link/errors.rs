@@ -5,6 +5,7 @@ use crate::network::Hub;
 use crate::network::socket::MESSAGE_MAX;
 use crate::protocols::Breach;
 use anyhow::anyhow;
+use verdi_diagnostics::render::clip;
 use verdi_hir::hir::Protocol;
 
 impl Link {
@@ -36,7 +37,9 @@ impl Link {
                 )
             }
             Breach::Garbled(bytes) => {
-                anyhow!("{sender} has sent \"{}\", which is not {name}", hub.rules.secrets.scrub(bytes))
+                const SHOWN_MAX: usize = 60;
+                let start = clip(&hub.rules.secrets.scrub(bytes), SHOWN_MAX, false);
+                anyhow!("{sender} has sent \"{start}\", which is not {name}")
             }
         }
     }

@@ -55,6 +55,28 @@ fn a_variable_that_spans_the_segments_of_a_path_stays_out() {
 }
 
 #[test]
+#[ignore = "needs python"]
+fn a_variable_is_masked_before_its_text_is_shortened_or_changed() {
+    let mut stage = Stage::new();
+    stage.set("HOOK", "SECRET-personal-team/channel/7f3a");
+    stage.set("LONG", &"SECRET-".repeat(12));
+    stage.set("TABBED", "SECRET-one\ttwo");
+    stage.write_snippet_model("", "", "", "http {}");
+
+    let unchecked = "web.post(os.environ['DB'], '/hooks/' + os.environ['HOOK'])";
+    let garbled = "link = web.connect(os.environ['DB'])\n\
+        link.sendall(b'GET /a b?t=' + os.environ['LONG'].encode() + b' HTTP/1.1\\r\\n\\r\\n')\n\
+        link.recv(1)";
+    let printed = "print('bad', os.environ['TABBED'], flush=True); os._exit(1)";
+    for (snippet, code, shown) in
+        [(unchecked, 0, "POST /hooks/…"), (garbled, 2, "GET /a b?t=… HTTP"), (printed, 2, "bad …")]
+    {
+        let ended = stage.assert_snippet("", snippet, code, &[shown]);
+        assert!(!ended.out.contains("SECRET-") && !ended.err.contains("SECRET-"), "{snippet}");
+    }
+}
+
+#[test]
 #[ignore = "needs python, postgresql"]
 fn columns_that_no_rule_names_stay_out() {
     let stage = Stage::new().with_postgres(None);
