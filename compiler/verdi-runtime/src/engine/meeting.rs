@@ -40,6 +40,9 @@ pub(crate) enum Visit {
 pub(super) struct Peer {
     /// What the other has shown last.
     standing: Option<Standing>,
+    /// What it has shown in its last answer while this node was new. It had then judged this folder, which it
+    /// may not have done in `standing`: a visit can arrive after a later answer.
+    answer: Option<Standing>,
     /// Whether this node accepts the other, and the other this one, or why not. `None` until they have met.
     accepted: Option<Result<(), String>>,
     welcomed: Option<Result<(), String>>,
@@ -53,9 +56,6 @@ pub(super) struct Peer {
     pub(super) repair: Option<(Option<u64>, Option<i64>, Duration)>,
     /// The marks of the newest start in which this node has met it.
     marks: Vec<u64>,
-    /// The starts that it counts for this node, if it has ever shown that this node lost a folder. Its last
-    /// standing may not show that, because a visit can arrive after a later answer.
-    starts_after_loss: Option<u64>,
     /// A term that already had a leader when this node learnt of that start. No leader keeps its term through a restart.
     barred_term: Option<i64>,
     /// When the last visit began.
@@ -71,6 +71,7 @@ impl Peer {
         let verdict = trusted.then_some(Ok(()));
         Self {
             standing: None,
+            answer: None,
             accepted: verdict.clone(),
             welcomed: verdict,
             absence: None,
@@ -78,7 +79,6 @@ impl Peer {
             has_other_time: false,
             repair: None,
             marks: Vec::new(),
-            starts_after_loss: None,
             barred_term: None,
             visited_at: Duration::ZERO,
             next_visit: (!trusted).then_some(Duration::ZERO),
@@ -270,6 +270,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             }
             Visit::Answered(welcome, _) => {
                 let is_welcome = welcome.refusal.is_none();
+                peer.answer = self.is_new.then(|| welcome.own.clone());
                 // The verdict is kept for later.
                 let _ = self.judge(node, welcome.own);
                 self.peers[node.index()].welcomed = Some(welcome.refusal.map_or(Ok(()), Err));
@@ -304,9 +305,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             Some(verdict) => verdict.map_err(|objection| objection.explain(node.name(), self.has_members())),
             None => Err("the disk of the other node has failed".into()),
         };
-
         let peer = &mut self.peers[node.index()];
-        peer.starts_after_loss = peer.starts_after_loss.max(other.starts_after_loss(self.node.me().name()));
         (peer.standing, peer.absence) = (Some(other), None);
         if peer.accepted.replace(judged.clone()).as_ref() != Some(&judged)
             && let Err(reason) = &judged
@@ -320,6 +319,12 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     fn accepted(&self) -> impl Iterator<Item = &Standing> {
         let talking = self.others().filter(|node| self.talks_to(*node));
         talking.filter_map(|node| self.peers[node.index()].standing.as_ref())
+    }
+
+    /// What these nodes have answered to this one while it was new.
+    fn answers(&self) -> impl Iterator<Item = &Standing> {
+        let talking = self.others().filter(|node| self.talks_to(*node));
+        talking.filter_map(|node| self.peers[node.index()].answer.as_ref())
     }
 
     /// Draws the conclusions from what the others have shown.
@@ -438,7 +443,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
                 self.talks_to(node) || self.is_spare(node) && (absence.is_some() || is_new)
             };
             let is_agreed = !P::DURABLE || self.folders.promised() <= self.folders.generation() + 1;
-            let is_excluded = self.has_members() && self.accepted().any(|other| excludes(&other));
+            let is_excluded =
+                self.has_members() && self.accepted().chain(self.answers()).any(|it| excludes(&it));
             if !self.others().all(is_settled) || !is_agreed || is_excluded {
                 return;
             }
@@ -457,9 +463,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     /// A node that stores nothing and comes back with a new folder has merely rebooted, as far as the model
     /// goes.
     fn run_first_event(&mut self, now: Duration) {
-        let talking = self.others().filter(|node| self.talks_to(*node));
-        let starts = talking.filter_map(|node| self.peers[node.index()].starts_after_loss).max();
-        let Some(starts) = starts.filter(|_| !P::keeps_state(self.node.me())) else {
+        let me = self.node.me();
+        let starts = self.answers().filter_map(|other| other.starts_after_loss(me.name())).max();
+        let Some(starts) = starts.filter(|_| !P::keeps_state(me)) else {
             self.happen(Event::Start, now);
             return;
         };

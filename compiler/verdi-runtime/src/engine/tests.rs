@@ -188,6 +188,23 @@ fn a_node_joins_until_its_addition_is_committed_and_stored() {
 }
 
 #[test]
+fn a_visit_that_arrives_late_does_not_make_a_removed_node_a_founder() {
+    let mut removed = start(Simulated::new(0), true);
+    for other in [Server(0), Server(1)] {
+        let with_members = |count: usize| {
+            let folder =
+                Folders::open(Simulated::new(0), 7, false).unwrap().standing(other.name(), false, &[]);
+            let relies_on = Server::NAMES[..count].iter().map(|name| (*name).to_owned()).collect();
+            Standing { relies_on, ..folder }
+        };
+        let welcome = Welcome { own: with_members(2), refusal: None };
+        removed.visited(other, Visit::Answered(Box::new(welcome), Report::default()), NOW);
+        removed.receive(with_members(3), NOW);
+    }
+    assert!(removed.is_new, "it has to wait for a leader, and join");
+}
+
+#[test]
 fn a_node_that_gets_its_addition_in_a_snapshot_believes_a_leader() {
     let mut joiner = Joiner::new();
     joiner.learn(None, 7);
