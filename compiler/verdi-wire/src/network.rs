@@ -502,14 +502,18 @@ impl<'a, 'w> Network<'a, 'w> {
 
     /// What the processes have printed last, for an error. If one has ended, only its output.
     pub(crate) fn outputs(&mut self) -> Vec<String> {
+        const LINES_SHOWN: usize = 20;
+
+        let secrets = &self.hub.rules.secrets;
         let has_any_ended = self.processes.values_mut().any(|process| process.status().is_some());
         let mut lines = Vec::from_iter(self.refusal.clone());
         for (node, process) in &mut self.processes {
-            let output = process.output();
+            let text = secrets.without_variables(&process.output()).replace('\t', "  ");
+            let output = Vec::from_iter(text.lines());
             if !output.is_empty() && process.status().is_some() == has_any_ended {
                 lines.push(format!("`{}` printed:", self.hub.rules.name(*node)));
-                for line in &output {
-                    lines.push(format!("  {}", self.hub.rules.secrets.scrub(line).replace('\t', "  ")));
+                for line in &output[output.len().saturating_sub(LINES_SHOWN)..] {
+                    lines.push(format!("  {}", secrets.scrub(line)));
                 }
             }
         }

@@ -178,12 +178,14 @@ pub(crate) enum Breach {
 
 impl Breach {
     fn at(bytes: &[u8]) -> Self {
-        // An error shows only the start, but a secret there has to be whole to be masked.
+        // An error shows only the start of the first line, but a secret there has to be whole to be masked.
         const KEPT_MAX: usize = 1 << 14;
+        let kept = &bytes[..bytes.len().min(KEPT_MAX)];
+        let line = kept.split_inclusive(|byte| *byte == b'\n').next().unwrap_or_default();
         match bytes {
             // A handshake or an alert.
             [0x15 | 0x16, 0x03, ..] => Self::Tls,
-            _ => Self::Garbled(bytes[..bytes.len().min(KEPT_MAX)].escape_ascii().to_string()),
+            _ => Self::Garbled(line.escape_ascii().to_string()),
         }
     }
 }

@@ -1,6 +1,6 @@
 //! What all runs have counted, and what a reader should know about the mapping.
 
-use crate::lines::shape::{abbreviated, is_write, shape, summary};
+use crate::lines::shape::{abbreviated, is_write, shape};
 use crate::network::{Passed, Sighting};
 use crate::protocols::Answer;
 use crate::rules::{NodeId, Rules, first_reading};
@@ -43,8 +43,7 @@ impl Tally {
         {
             return;
         }
-        let line = rules.secrets.without_variables(&passed.line.text);
-        let summary = rules.secrets.scrub(&summary(protocol, &line));
+        let summary = rules.show_summary(protocol, &passed.line.text);
         if self.unchecked.len() < KINDS_MAX && is_write(protocol, &passed.line.text) {
             self.writes.insert(summary.clone());
         }
@@ -86,7 +85,7 @@ impl Tally {
         let node = &rules.nodes[service];
         let shapes = self.shapes.entry((rules.first_of_kind(service), rule)).or_default();
         if shapes.len() < SHAPES_MAX {
-            shapes.insert(shape(node.protocol(), &line.text));
+            shapes.insert(shape(node.protocol(), &rules.secrets.without_variables(&line.text)));
         }
     }
 

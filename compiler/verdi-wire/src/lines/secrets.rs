@@ -82,18 +82,17 @@ impl Secrets {
     /// tokens of URLs.
     fn insert(&mut self, value: &str, is_secret: bool) {
         for range in url_passwords(value) {
-            // A password that repeats the scheme or the user, as in `amqp://guest:guest@`, is a plain word.
-            let before = value[..range.start].rsplit('@').next().unwrap_or_default();
-            let password = &value[range];
-            self.insert_part(password, !before.contains(password));
+            let password = &value[range.clone()];
+            self.insert_part(password, !is_default(password, &value[..range.start]));
         }
         for token in url_tokens(value) {
             self.insert_part(token, true);
         }
 
-        if is_secret || value.contains("-----BEGIN") {
-            for line in value.lines() {
-                self.insert_part(line.trim(), is_secret);
+        // A line with several words is more likely a setting or a sentence than a key.
+        for line in value.lines().map(str::trim) {
+            if is_secret || !line.contains(' ') {
+                self.insert_part(line, is_secret);
             }
         }
         self.insert_part(value.trim(), is_secret);
@@ -257,9 +256,22 @@ fn value_after(text: &str, word: Range<usize>) -> Option<Range<usize>> {
     Some(start..start + length.unwrap_or(bare.len()))
 }
 
-/// Whether a value is a path. A key in Base64 may begin with a slash too, but then with no name.
+/// Whether the password of a URL repeats its user or its scheme, as in `amqp://guest:guest@`.
+fn is_default(password: &str, before: &str) -> bool {
+    let Some((start, user)) = before.rsplit_once("://") else { return false };
+    let scheme = start.rsplit(|sign: char| !sign.is_ascii_alphanumeric() && sign != '+').next();
+    user.strip_suffix(':') == Some(password) || scheme.is_some_and(|scheme| scheme.starts_with(password))
+}
+
+/// Whether a value is a path. A key in Base64 may begin with a slash too.
 fn is_path(value: &str) -> bool {
-    value.strip_prefix('/').and_then(|rest| rest.split(['/', ':']).next()).is_some_and(is_name)
+    value.strip_prefix('/').and_then(|rest| rest.split(['/', ':']).next()).is_some_and(|it| !looks_random(it))
+}
+
+/// Whether a segment of a path looks generated, unlike `checkout`, `oauth2` or `2010-04-01`.
+fn looks_random(segment: &str) -> bool {
+    const WRITTEN_MAX: usize = 15;
+    !is_name(segment) && (segment.contains(char::is_uppercase) || segment.len() > WRITTEN_MAX)
 }
 
 /// The segments of the path of a web address that no programmer has written.
@@ -267,7 +279,7 @@ fn url_tokens(value: &str) -> impl Iterator<Item = &str> {
     let address = value.strip_prefix("https://").or_else(|| value.strip_prefix("http://"));
     let without_query = address.and_then(|it| it.split(['?', '#', ' ', ',', '\n']).next());
     let segments = without_query.unwrap_or_default().split('/').skip(1);
-    segments.filter(|segment| segment.len() >= URL_TOKEN_MIN && !is_name(segment))
+    segments.filter(|segment| segment.len() >= URL_TOKEN_MIN && looks_random(segment))
 }
 
 /// The passwords in `scheme://user:password@host`.
@@ -352,8 +364,10 @@ mod tests {
         for (name, value, text, expected) in [
             ("ADMIN_SESSION", "Zebra9Quux7", "v=Zebra9Quux7", "v=…"),
             ("DESKTOP_SESSION", "gnome-xorg", "gnome-xorg", "gnome-xorg"),
-            ("PREFIX", "/api/v1", "GET /api/v1/cart", "GET /api/v1/cart"),
-            ("API", "https://shop.example/checkout/v2", "GET /checkout/v2", "GET /checkout/v2"),
+            ("PREFIX", "/oauth2/v1", "GET /oauth2/v1/user", "GET /oauth2/v1/user"),
+            ("API", "https://id.example/.well-known/jwks", "GET /.well-known/jwks", "GET /.well-known/jwks"),
+            ("API_KEYS", "sk_live_a1B2\nsk_live_c3D4", "bad sk_live_c3D4", "bad …"),
+            ("LOGIN", "swordfish redis://u:swordfish@h", "swordfish", "…"),
             ("BROKER", "amqp://guest:guest@localhost", "POST /guest/cart", "POST /guest/cart"),
             ("DB", "postgresql://app:postgres@localhost", "role postgres", "role postgres"),
             ("BROKERS", "amqp://a:tiger@one,amqp://a:tiger@two", "tiger", "…"),

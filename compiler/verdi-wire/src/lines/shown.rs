@@ -2,7 +2,7 @@
 //! compare it. `…` stands for the others.
 
 use super::secrets::{masked, suggests_secret};
-use super::shape::abbreviated;
+use super::shape::{abbreviated, summary};
 use super::values::{Direction, Value, is_trivial, values};
 use crate::rules::{NodeId, Rules};
 use std::ops::Range;
@@ -28,6 +28,11 @@ struct Audience<'r> {
 }
 
 impl Rules {
+    /// A few words on what kind of request a line is.
+    pub(crate) fn show_summary(&self, protocol: Protocol, line: &str) -> String {
+        self.secrets.scrub(&summary(protocol, &self.secrets.without_variables(line)))
+    }
+
     /// A request to a service.
     pub(crate) fn show_request(&self, service: NodeId, line: &Line) -> String {
         let candidates = self.nodes[service].calls.iter().map(|rule| rule.request_pattern());

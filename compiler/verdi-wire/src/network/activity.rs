@@ -2,7 +2,6 @@
 
 use super::Network;
 use super::link::Link;
-use crate::lines::shape::summary;
 use crate::rules::NodeId;
 
 /// An open connection of a process.
@@ -20,9 +19,10 @@ impl Network<'_, '_> {
         let connection = |link: &Link| {
             let protocol = self.hub.rules.nodes[link.service].protocol();
             let first = link.open.iter().find(|it| it.line.is_some());
+            let line = first.and_then(|it| it.line.as_ref());
             Connection {
                 service: link.service,
-                pending: first.and_then(|it| it.line.as_ref()).map(|line| summary(protocol, &line.text)),
+                pending: line.map(|line| self.hub.rules.show_summary(protocol, &line.text)),
                 is_held: first.is_some_and(|it| it.is_mapped),
                 is_in_transaction: link.is_in_transaction(),
             }

@@ -10,9 +10,8 @@ use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::time::Duration;
 
-/// How much of its last output is kept for each process, and how much of that an error shows.
+/// How much of its last output is kept for each process.
 const OUTPUT_MAX: usize = 1 << 14;
-const LINES_SHOWN: usize = 20;
 
 /// How long the output that a process has written may take to be read.
 const OUTPUT_TIME: Duration = Duration::from_secs(5);
@@ -87,8 +86,8 @@ impl Process {
         self.child.try_wait().ok().flatten()
     }
 
-    /// The last lines that it has printed.
-    pub(super) fn output(&mut self) -> Vec<String> {
+    /// The end of what it has printed.
+    pub(super) fn output(&mut self) -> String {
         let (printed, grown) = &*self.printed;
         let lock = || printed.lock().unwrap_or_else(PoisonError::into_inner);
         let before = lock().nuls;
@@ -96,9 +95,7 @@ impl Process {
         let waited =
             grown.wait_timeout_while(lock(), OUTPUT_TIME, |printed| is_marked && printed.nuls == before);
         let (mut printed, _) = waited.unwrap_or_else(PoisonError::into_inner);
-        let text = String::from_utf8_lossy(printed.last.make_contiguous());
-        let lines: Vec<&str> = text.trim_end().lines().collect();
-        lines[lines.len().saturating_sub(LINES_SHOWN)..].iter().map(|line| (*line).to_owned()).collect()
+        String::from_utf8_lossy(printed.last.make_contiguous()).trim_end().to_owned()
     }
 }
 

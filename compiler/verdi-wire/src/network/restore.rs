@@ -280,7 +280,8 @@ impl Network<'_, '_> {
         let once = history.unmapped.iter().find_map(|((process, _), first)| {
             let Unmapped { run, protocol, line } = first.as_ref()?;
             let has_written = is_write(*protocol, line) || changes.iter().any(|it| it.may_come_from(line));
-            (*run < history.runs && has_written).then(|| (*process, summary(*protocol, line)))
+            (*run < history.runs && has_written)
+                .then(|| (*process, self.hub.rules.show_summary(*protocol, line)))
         });
         let Some((process, write)) = once else { return false };
 

@@ -34,7 +34,7 @@ fn a_program_that_fails_is_shown_with_its_output() {
 fn rubbish_and_tls_are_named_in_each_protocol() {
     let stage = Stage::new().with_postgres(None).with_redis();
     for (variant, program, expected) in [
-        ("rubbish", "http", "hello there\\r\\n\\r\\n\", which is not HTTP/1.1"),
+        ("rubbish", "http", "hello there\\r\\n\", which is not HTTP/1.1"),
         ("rubbish", "postgres", "which is not the PostgreSQL protocol"),
         ("handshake", "http", "turn it off for the test, as with `http://`"),
         ("handshake", "postgres", "as with `sslmode=disable`"),

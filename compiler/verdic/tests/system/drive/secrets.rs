@@ -58,7 +58,7 @@ fn a_variable_that_spans_the_segments_of_a_path_stays_out() {
 #[ignore = "needs python"]
 fn a_variable_is_masked_before_its_text_is_shortened_or_changed() {
     let mut stage = Stage::new();
-    stage.set("HOOK", "SECRET-personal-team/channel/7f3a");
+    stage.set("HOOK", "personal-team/channel/7f3a");
     stage.set("LONG", &"SECRET-".repeat(12));
     stage.set("TABBED", "SECRET-one\ttwo");
     stage.write_snippet_model("", "", "", "http {}");
@@ -67,12 +67,13 @@ fn a_variable_is_masked_before_its_text_is_shortened_or_changed() {
     let garbled = "link = web.connect(os.environ['DB'])\n\
         link.sendall(b'GET /a b?t=' + os.environ['LONG'].encode() + b' HTTP/1.1\\r\\n\\r\\n')\n\
         link.recv(1)";
-    let printed = "print('bad', os.environ['TABBED'], flush=True); os._exit(1)";
+    let printed = "print('bad', os.environ['TABBED'], 'password:\\tSECRET-label', flush=True); os._exit(1)";
     for (snippet, code, shown) in
         [(unchecked, 0, "POST /hooks/…"), (garbled, 2, "GET /a b?t=… HTTP"), (printed, 2, "bad …")]
     {
         let ended = stage.assert_snippet("", snippet, code, &[shown]);
-        assert!(!ended.out.contains("SECRET-") && !ended.err.contains("SECRET-"), "{snippet}");
+        let report = ended.out + &ended.err;
+        assert!(!report.contains("SECRET-") && !report.contains("personal-team"), "{report}");
     }
 }
 
