@@ -59,7 +59,7 @@ fn a_variable_that_spans_the_segments_of_a_path_stays_out() {
 fn a_variable_is_masked_before_its_text_is_shortened_or_changed() {
     let mut stage = Stage::new();
     stage.set("HOOK", "personal-team/channel/7f3a");
-    stage.set("LONG", &"SECRET-".repeat(12));
+    stage.set("LONG", "SECRET-".repeat(12));
     stage.set("TABBED", "SECRET-one\ttwo");
     stage.write_snippet_model("", "", "", "http {}");
 
