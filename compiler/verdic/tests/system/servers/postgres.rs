@@ -26,6 +26,42 @@ pub(crate) fn tool_path(name: &str) -> PathBuf {
     initdb.canonicalize().expect("it was found").with_file_name(name)
 }
 
+/// A program of the server, for the data below a folder.
+fn command(name: &str, folder: &Path) -> Command {
+    let mut command = Command::new(tool_path(name));
+    command.current_dir(folder).args(["-D", "data"]);
+    if geteuid().is_root() {
+        std::os::unix::fs::chown(folder, Some(NOBODY), Some(NOBODY)).expect("root may do this");
+        command.uid(NOBODY).gid(NOBODY);
+    }
+    command
+}
+
+/// The data of a new server. It is made once, because `initdb` takes longer than many tests.
+fn empty_data() -> PathBuf {
+    let version = Command::new(tool_path("initdb")).arg("--version").output().expect("it is installed");
+    let parent = Path::new(env!("CARGO_TARGET_TMPDIR"));
+    let kept = parent.join(String::from_utf8_lossy(&version.stdout).trim());
+
+    if !kept.exists() {
+        let folder = tempfile::tempdir().expect("there is room for a folder");
+        let options = ["--username=verdi", "--auth=trust", "--no-sync", "--no-locale", "--encoding=UTF8"];
+        let created = command("initdb", folder.path()).args(options).output().expect("it is installed");
+        assert!(created.status.success(), "{}", String::from_utf8_lossy(&created.stderr));
+
+        // Another test may have been faster. Then its data is kept.
+        let whole = tempfile::tempdir_in(parent).expect("there is room for a folder");
+        copy(&folder.path().join("data"), whole.path());
+        assert!(std::fs::rename(whole.path(), &kept).is_ok() || kept.exists());
+    }
+    kept.join("data")
+}
+
+/// Copies a folder into another, with its owner and its permissions.
+fn copy(from: &Path, into: &Path) {
+    assert!(Command::new("cp").arg("-Rp").args([from, into]).status().expect("Unix has it").success());
+}
+
 pub(crate) struct Postgres {
     server: Server,
     folder: tempfile::TempDir,
@@ -53,22 +89,8 @@ impl Postgres {
 
     /// `login` is the method by which `app` logs in on loopback, if it may.
     fn launch(login: Option<&str>) -> Self {
-        let initdb = tool_path("initdb");
         let folder = tempfile::tempdir().expect("there is room for a folder");
-        let command = |program: &Path| {
-            let mut command = Command::new(program);
-            command.current_dir(folder.path()).args(["-D", "data"]);
-            if geteuid().is_root() {
-                std::os::unix::fs::chown(folder.path(), Some(NOBODY), Some(NOBODY))
-                    .expect("root may do this");
-                command.uid(NOBODY).gid(NOBODY);
-            }
-            command
-        };
-
-        let options = ["--username=verdi", "--auth=trust", "--no-sync", "--no-locale", "--encoding=UTF8"];
-        let created = command(&initdb).args(options).output().expect("it is installed");
-        assert!(created.status.success(), "{}", String::from_utf8_lossy(&created.stderr));
+        copy(&empty_data(), folder.path());
 
         if let Some(login) = login {
             let rules = format!("local all all trust\nhost all app,keeper 127.0.0.1/32 {login}\n");
@@ -77,7 +99,7 @@ impl Postgres {
 
         let port = free_port();
         let host = if login.is_some() { "127.0.0.1" } else { "" };
-        let mut postgres = command(&initdb.with_file_name("postgres"));
+        let mut postgres = command("postgres", folder.path());
         postgres.args(["-h", host, "-p", &port.to_string(), "-k"]).arg(folder.path());
         postgres.args([
             "--password_encryption=scram-sha-256",
