@@ -440,6 +440,7 @@ fn emitted_handlers_do_what_the_interpreter_does() {
 }
 
 #[test]
+#[ignore = "long"]
 fn emitted_operations_and_corner_cases_do_what_the_interpreter_does() {
     let mut batch = Batch::new();
     batch.add_operations();

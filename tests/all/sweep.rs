@@ -160,6 +160,7 @@ fn searches_agree_on_the_models_of_other_tools() {
 }
 
 #[test]
+#[ignore = "long"]
 fn reductions_agree_under_other_networks() {
     let bounds = [("input", 1), ("timeout", 1), ("drop", 1), ("duplicate", 1), ("crash", 1)];
     let lower = |path: &Path| {

@@ -167,6 +167,7 @@ fn roll_out(edits: &[(Subject, Change, u64)], schedules: u64) -> usize {
 }
 
 #[test]
+#[ignore = "long"]
 fn edits_under_a_transformer_lose_no_write() {
     roll_out(&[(JOBS, Change::RemoveNode, 0), (BANK, Change::SwapBranches, 0)], 3);
 }

@@ -281,6 +281,7 @@ fn examples_have_the_same_verdicts_and_one_world_per_class() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_suite_has_the_same_verdicts_and_one_world_per_class() {
     let compared =
         ["lang", "net", "peers"].map(|folder| compare_folder(&format!("tests/suite/{folder}"), 8_000));

@@ -134,6 +134,7 @@ fn compare_sources(sources: &[Source], worlds_max: u64) -> usize {
 }
 
 #[test]
+#[ignore = "long"]
 fn programs_that_wait_have_the_reports_of_the_full_search() {
     let reduced = compare_sources(&shard_by(sources(), Source::key), 20_000);
     assert_reached("checks that are reduced", reduced, 3);

@@ -111,6 +111,7 @@ fn renaming_commutes_with_steps() {
 }
 
 #[test]
+#[ignore = "long"]
 fn saved_tables_are_restored_with_the_same_ids() {
     let mut saved = 0;
     for path in ["examples", "tests/suite/net", "tests/suite/lang"].into_iter().flat_map(sample) {

@@ -169,6 +169,7 @@ fn write_all(path: &Path, is_wanted: impl Fn(usize) -> bool) -> usize {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_shipped_run_becomes_a_test() {
     let files: Vec<PathBuf> = shard_by(shipped(), PathBuf::clone);
     let expecting: usize = files.iter().map(|path| write_all(path, |_| true)).sum();

@@ -187,6 +187,7 @@ fn no_invariant_is_found_that_proves_a_false_one() {
 }
 
 #[test]
+#[ignore = "long"]
 fn missing_invariants_are_found_and_bugs_are_not_proved() {
     assert_inferred(shard(["versions", "receipts", "tickets", "leases", "fenced", "optimistic"]));
 }

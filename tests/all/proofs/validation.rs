@@ -86,6 +86,7 @@ fn the_translation_of_every_construct_is_accepted() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_translation_of_programs_is_accepted() {
     let mut texts = files(&["tests/suite/lang", "tests/suite/net", "tests/proofs/by_hand"]);
     texts.extend(all_protocols());

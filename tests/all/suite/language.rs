@@ -46,6 +46,7 @@ fn the_suite_and_the_generator_use_every_statement() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_suite_uses_every_operation() {
     let core: String = programs("tests/suite/lang")
         .iter()

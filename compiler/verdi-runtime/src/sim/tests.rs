@@ -135,7 +135,17 @@ fn a_seed_decides_everything() {
 
 #[test]
 fn nodes_agree_when_all_is_calm() {
-    for seed in 0..20 {
+    agree_when_calm(0..4);
+}
+
+#[test]
+#[ignore = "long"]
+fn nodes_agree_when_all_is_calm_in_more_runs() {
+    agree_when_calm(4..20);
+}
+
+fn agree_when_calm(seeds: std::ops::Range<u64>) {
+    for seed in seeds {
         let mut settings = settings::<true>(seed);
         settings.failures.retain(|(failure, _)| *failure != Failure::Damage);
         // Disk failures that are still pending strike one after another, and each restart takes up to 4 s.

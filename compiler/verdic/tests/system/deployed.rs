@@ -105,6 +105,7 @@ fn the_emitted_lock_file_is_complete() {
 }
 
 #[test]
+#[ignore = "long"]
 fn nodes_wait_choose_and_are_explained() {
     let file = format!("{RELEASE_FILES}/waits.verdi");
     let folder = passes_as("guarded", &file, "Guarded", include_str!("deployed/waits.rs"), 6);

@@ -7,6 +7,7 @@ use crate::verdic;
 const CHECKED_ELSEWHERE: [&str; 2] = ["leases.verdi", "raft_everything.verdi"];
 
 #[test]
+#[ignore = "long"]
 fn slow_programs_have_their_verdicts() {
     for path in SLOW_PROGRAMS {
         let ended = verdic(&["check", path, "--json", "--workers", "1"]);

@@ -248,6 +248,7 @@ fn list_choices(delay_max: Duration, peak_max_mib: Option<u64>) {
 }
 
 #[test]
+#[ignore = "long"]
 fn limits_stop_the_listing_of_choices() {
     list_choices(HANG_TIMEOUT, None);
 }

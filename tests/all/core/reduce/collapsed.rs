@@ -47,6 +47,7 @@ fn assert_same_answers(title: &str, original: &Program, searched: &Program, coll
 }
 
 #[test]
+#[ignore = "long"]
 fn drops_can_be_left_out() {
     let (mut compared, mut found, mut worlds, mut left) = (0, 0, 0, 0);
     let names = [

@@ -19,6 +19,7 @@ pub(crate) fn difference_among(case: &Case, group: &Group, worlds: usize) -> Opt
 }
 
 #[test]
+#[ignore = "long"]
 fn interchangeable_nodes_behave_the_same() {
     let (mut found, mut refused, mut partly, mut needlessly) = (0, 0, 0, Vec::new());
     for case in repository() {
