@@ -1,6 +1,5 @@
-//! Finds likely secrets where no rule says what to show: in drafts, and in what processes print.
-//!
-//! These are heuristics. Reports do not rest on them, because they show only what the rules name.
+//! Finds the values of the environment in any text, and other likely secrets where no rule says what to show:
+//! in drafts, and in what processes print.
 
 use super::escapes::{Spellings, ends_with_escape};
 use super::values::{Value, is_name, is_trivial};
@@ -83,17 +82,14 @@ impl Secrets {
     fn insert(&mut self, value: &str, is_secret: bool) {
         for range in url_passwords(value) {
             let password = &value[range.clone()];
-            self.insert_part(password, !is_default(password, &value[..range.start]));
+            self.insert_part(password, is_secret || !is_default(password, &value[..range.start]));
         }
         for token in url_tokens(value) {
             self.insert_part(token, true);
         }
 
-        // A line with several words is more likely a setting or a sentence than a key.
-        for line in value.lines().map(str::trim) {
-            if is_secret || !line.contains(' ') {
-                self.insert_part(line, is_secret);
-            }
+        for line in value.lines() {
+            self.insert_part(line.trim(), is_secret);
         }
         self.insert_part(value.trim(), is_secret);
     }
@@ -260,7 +256,10 @@ fn value_after(text: &str, word: Range<usize>) -> Option<Range<usize>> {
 fn is_default(password: &str, before: &str) -> bool {
     let Some((start, user)) = before.rsplit_once("://") else { return false };
     let scheme = start.rsplit(|sign: char| !sign.is_ascii_alphanumeric() && sign != '+').next();
-    user.strip_suffix(':') == Some(password) || scheme.is_some_and(|scheme| scheme.starts_with(password))
+    let server = scheme.unwrap_or_default().split('+').next();
+    user.strip_suffix(':') == Some(password)
+        || server == Some(password)
+        || server == Some("postgresql") && password == "postgres"
 }
 
 /// Whether a value is a path. A key in Base64 may begin with a slash too.
@@ -371,7 +370,10 @@ mod tests {
             ("BROKER", "amqp://guest:guest@localhost", "POST /guest/cart", "POST /guest/cart"),
             ("DB", "postgresql://app:postgres@localhost", "role postgres", "role postgres"),
             ("BROKERS", "amqp://a:tiger@one,amqp://a:tiger@two", "tiger", "…"),
-            ("CONFIG", "{\n  \"unit\": \"usd\"\n}", r#"{"unit": "usd"}"#, r#"{"unit": "usd"}"#),
+            ("BROKER_SECRET", "amqp://tiger:tiger@localhost", "bad tiger", "bad …"),
+            ("DB", "postgresql+asyncpg://app:postgres@localhost", "role postgres", "role postgres"),
+            ("DB", "cockroachdb://app:cockroach@localhost", "bad cockroach", "bad …"),
+            ("LOGIN", "ada\ncorrect horse battery", "bad correct horse battery", "bad …"),
         ] {
             let secrets = Secrets::new([(name.to_owned(), value.to_owned())].into_iter());
             assert_eq!(secrets.scrub(text), expected, "{name}");

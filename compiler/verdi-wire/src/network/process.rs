@@ -48,6 +48,8 @@ pub(super) struct Process {
 #[derive(Default)]
 struct Printed {
     last: VecDeque<u8>,
+    /// Whether earlier output has been dropped.
+    is_cut: bool,
     nuls: usize,
 }
 
@@ -95,7 +97,7 @@ impl Process {
         let waited =
             grown.wait_timeout_while(lock(), OUTPUT_TIME, |printed| is_marked && printed.nuls == before);
         let (mut printed, _) = waited.unwrap_or_else(PoisonError::into_inner);
-        String::from_utf8_lossy(printed.last.make_contiguous()).trim_end().to_owned()
+        printed.text()
     }
 }
 
@@ -103,7 +105,17 @@ impl Printed {
     fn add(&mut self, bytes: &[u8]) {
         self.nuls += bytes.iter().filter(|byte| **byte == 0).count();
         self.last.extend(bytes.iter().filter(|byte| **byte != 0));
+        self.is_cut |= self.last.len() > OUTPUT_MAX;
         self.last.drain(..self.last.len().saturating_sub(OUTPUT_MAX));
+    }
+
+    /// A line that has lost its start becomes `…`, because the rest of a secret could not be recognized.
+    fn text(&mut self) -> String {
+        let mut text = String::from_utf8_lossy(self.last.make_contiguous()).trim_end().to_owned();
+        if self.is_cut {
+            text.replace_range(..text.find('\n').unwrap_or(text.len()), "…");
+        }
+        text
     }
 }
 
@@ -193,6 +205,20 @@ mod family {
 mod tests {
     use super::*;
     use std::io::{BufRead, BufReader};
+
+    #[test]
+    fn a_line_that_was_cut_is_not_shown() {
+        let mut printed = Printed::default();
+        printed.add(b"token=Zebra9Quux7\n");
+        assert_eq!(printed.text(), "token=Zebra9Quux7");
+
+        let filler = "x".repeat(OUTPUT_MAX - "Quux7\n".len());
+        printed.add(filler.as_bytes());
+        assert_eq!(printed.text(), format!("…\n{filler}"));
+
+        printed.add(filler.as_bytes());
+        assert_eq!(printed.text(), "…");
+    }
 
     #[test]
     #[ignore = "needs procps"]
