@@ -315,16 +315,19 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         judged
     }
 
-    /// What the nodes have shown that this one talks to.
+    /// The nodes that this one talks to.
+    fn partners(&self) -> impl Iterator<Item = &Peer> {
+        self.others().filter(|node| self.talks_to(*node)).map(|node| &self.peers[node.index()])
+    }
+
+    /// What these nodes have shown.
     fn accepted(&self) -> impl Iterator<Item = &Standing> {
-        let talking = self.others().filter(|node| self.talks_to(*node));
-        talking.filter_map(|node| self.peers[node.index()].standing.as_ref())
+        self.partners().filter_map(|peer| peer.standing.as_ref())
     }
 
     /// What these nodes have answered to this one while it was new.
     fn answers(&self) -> impl Iterator<Item = &Standing> {
-        let talking = self.others().filter(|node| self.talks_to(*node));
-        talking.filter_map(|node| self.peers[node.index()].answer.as_ref())
+        self.partners().filter_map(|peer| peer.answer.as_ref())
     }
 
     /// Draws the conclusions from what the others have shown.
