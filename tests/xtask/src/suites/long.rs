@@ -40,15 +40,15 @@ pub(crate) fn run() -> Result<()> {
     let of_ci = Vec::from_iter(checked.iter().filter(|test| test.label.tier == Tier::Ci).filter(is_repeated));
     let long = Vec::from_iter(release.iter().filter(|test| test.label.tier == Tier::Long));
 
-    // A fix empties the journal, so the jobs that CI never runs come first.
+    // A fix empties the journal, so the shortest parts come first.
     costs.measure("commands", &mut runner, |runner| runner.run(commands()?))?;
     costs.measure("mutants", &mut runner, |runner| {
         run_changed(runner, mutants, &checked, caught, &tree(&hash)?)
     })?;
-    costs.measure("long tests", &mut runner, |runner| run_all_shards(runner, &long, &release))?;
     costs.measure("all shards of CI's tests", &mut runner, |runner| {
         run_all_shards(runner, &of_ci, &release)
     })?;
+    costs.measure("long tests", &mut runner, |runner| run_all_shards(runner, &long, &release))?;
 
     costs.print();
     runner.finish()
