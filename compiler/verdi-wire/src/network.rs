@@ -508,12 +508,12 @@ impl<'a, 'w> Network<'a, 'w> {
         let has_any_ended = self.processes.values_mut().any(|process| process.status().is_some());
         let mut lines = Vec::from_iter(self.refusal.clone());
         for (node, process) in &mut self.processes {
-            let text = secrets.without_variables(&process.output()).replace('\t', "  ");
+            let text = secrets.scrub_lines(&process.output()).replace('\t', "  ");
             let output = Vec::from_iter(text.lines());
             if !output.is_empty() && process.status().is_some() == has_any_ended {
                 lines.push(format!("`{}` printed:", self.hub.rules.name(*node)));
                 for line in &output[output.len().saturating_sub(LINES_SHOWN)..] {
-                    lines.push(format!("  {}", secrets.scrub(line)));
+                    lines.push(format!("  {line}"));
                 }
             }
         }

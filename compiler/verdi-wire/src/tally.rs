@@ -1,6 +1,6 @@
 //! What all runs have counted, and what a reader should know about the mapping.
 
-use crate::lines::shape::{abbreviated, is_write, shape};
+use crate::lines::shape::{abbreviated, is_write};
 use crate::network::{Passed, Sighting};
 use crate::protocols::Answer;
 use crate::rules::{NodeId, Rules, first_reading};
@@ -85,7 +85,7 @@ impl Tally {
         let node = &rules.nodes[service];
         let shapes = self.shapes.entry((rules.first_of_kind(service), rule)).or_default();
         if shapes.len() < SHAPES_MAX {
-            shapes.insert(shape(node.protocol(), &rules.secrets.without_variables(&line.text)));
+            shapes.insert(rules.show_shape(node.protocol(), &line.text));
         }
     }
 

@@ -77,8 +77,8 @@ impl Secrets {
         self.insert(value, true);
     }
 
-    /// Adds a value, and the parts that a program may use alone: the lines of a key, and the passwords and
-    /// tokens of URLs.
+    /// Adds a value, and the parts that a program may use alone: the lines of a key, the passwords and
+    /// tokens of URLs, and fields such as `password=a`.
     fn insert(&mut self, value: &str, is_secret: bool) {
         for range in url_passwords(value) {
             let password = &value[range.clone()];
@@ -89,6 +89,9 @@ impl Secrets {
         }
 
         for line in value.lines() {
+            for range in labelled_values(line) {
+                self.insert_part(&line[range], true);
+            }
             self.insert_part(line.trim(), is_secret);
         }
         self.insert_part(value.trim(), is_secret);
@@ -115,7 +118,7 @@ impl Secrets {
     }
 
     /// Where a text has such values. A short one counts only as a whole word.
-    pub(super) fn variables_in(&self, text: &str) -> Vec<Range<usize>> {
+    pub(crate) fn variables_in(&self, text: &str) -> Vec<Range<usize>> {
         let mut found = Vec::new();
         for spellings in &self.variables {
             let value = &spellings.value;
@@ -161,18 +164,37 @@ impl Secrets {
         masked(text, self.in_text(text))
     }
 
-    fn in_text(&self, text: &str) -> Vec<Range<usize>> {
-        let mut found = Vec::from_iter(url_passwords(text));
-        found.extend(self.variables_in(text));
+    /// Like [`Self::scrub`], but only a variable may span several lines.
+    pub(crate) fn scrub_lines(&self, text: &str) -> String {
+        let mut found = self.variables_in(text);
+        found.extend(url_passwords(text));
 
         let mut start = 0;
-        for word in text.split(|sign: char| !sign.is_ascii_alphanumeric() && sign != '_' && sign != '-') {
-            let end = start + word.len();
-            found.extend(value_after(text, start..end).filter(|value| !is_trivial(&text[value.clone()])));
-            start = end + text[end..].chars().next().map_or(0, char::len_utf8);
+        for line in text.split('\n') {
+            found.extend(labelled_values(line).into_iter().map(|it| start + it.start..start + it.end));
+            start += line.len() + 1;
         }
+        masked(text, found)
+    }
+
+    fn in_text(&self, text: &str) -> Vec<Range<usize>> {
+        let mut found = self.variables_in(text);
+        found.extend(url_passwords(text));
+        found.extend(labelled_values(text));
         found
     }
+}
+
+/// The values in a text whose labels suggest a secret.
+fn labelled_values(text: &str) -> Vec<Range<usize>> {
+    let mut found = Vec::new();
+    let mut start = 0;
+    for word in text.split(|sign: char| !sign.is_ascii_alphanumeric() && sign != '_' && sign != '-') {
+        let end = start + word.len();
+        found.extend(value_after(text, start..end).filter(|value| !is_trivial(&text[value.clone()])));
+        start = end + text[end..].chars().next().map_or(0, char::len_utf8);
+    }
+    found
 }
 
 /// Whether an occurrence of a value in a text is no part of a longer word.
@@ -231,9 +253,9 @@ fn value_after(text: &str, word: Range<usize>) -> Option<Range<usize>> {
         "" => return None,
         "Bearer" | "Basic" => rest.strip_prefix(' ')?,
         _ => rest
-            .trim_start_matches(['"', '\'', '\\', ' '])
+            .trim_start_matches(['"', '\'', '\\', ' ', '\t'])
             .strip_prefix(['=', ':'])?
-            .trim_start_matches(['>', ' ']),
+            .trim_start_matches(['>', ' ', '\t']),
     };
     let start = text.len() - value.len();
     if name != "Basic" && !is_secret_label(name, &text[..start]) {
@@ -286,7 +308,10 @@ fn url_passwords(text: &str) -> impl Iterator<Item = Range<usize>> {
     text.match_indices("://").filter_map(|(at, scheme_end)| {
         let start = at + scheme_end.len();
         let authority = text[start..].split(|sign: char| sign.is_whitespace() || sign == '/').next()?;
-        let (login, _) = authority.rsplit_once('@')?;
+        // In JSON, a quote ends the address.
+        let first_at = authority.find('@')?;
+        let end = authority[first_at..].find('"').map_or(authority.len(), |quote| first_at + quote);
+        let (login, _) = authority[..end].rsplit_once('@')?;
         Some(start + login.find(':')? + 1..start + login.len())
     })
 }
@@ -373,11 +398,25 @@ mod tests {
             ("BROKER_SECRET", "amqp://tiger:tiger@localhost", "bad tiger", "bad …"),
             ("DB", "postgresql+asyncpg://app:postgres@localhost", "role postgres", "role postgres"),
             ("DB", "cockroachdb://app:cockroach@localhost", "bad cockroach", "bad …"),
+            ("DB", "postgresql://db/app?user=app&password=Zebra9Quux7", "bad Zebra9Quux7", "bad …"),
+            ("DB", "host=db user=app password=swordfish", "bad swordfish for app", "bad … for app"),
+            ("CONFIG", r#"{"mq":"amqp://app:Otter8@mq","admin":"ops@example.com"}"#, "bad Otter8", "bad …"),
             ("LOGIN", "ada\ncorrect horse battery", "bad correct horse battery", "bad …"),
         ] {
             let secrets = Secrets::new([(name.to_owned(), value.to_owned())].into_iter());
             assert_eq!(secrets.scrub(text), expected, "{name}");
         }
+    }
+
+    #[test]
+    fn a_label_that_is_the_value_of_a_variable_still_hides_what_follows() {
+        let mut secrets = Secrets::new(std::iter::empty());
+        secrets.add("password");
+        secrets.add("Bearer");
+        assert_eq!(
+            secrets.scrub_lines("é\npassword=Kite3 Bearer Crane1\ncookie:\ta b\nnext"),
+            "é\n…=… … …\ncookie:\t…\nnext"
+        );
     }
 
     #[test]

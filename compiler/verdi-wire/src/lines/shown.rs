@@ -2,7 +2,7 @@
 //! compare it. `…` stands for the others.
 
 use super::secrets::{masked, suggests_secret};
-use super::shape::{abbreviated, summary};
+use super::shape::{abbreviated, shape, summary};
 use super::values::{Direction, Value, is_trivial, values};
 use crate::rules::{NodeId, Rules};
 use std::ops::Range;
@@ -30,7 +30,21 @@ struct Audience<'r> {
 impl Rules {
     /// A few words on what kind of request a line is.
     pub(crate) fn show_summary(&self, protocol: Protocol, line: &str) -> String {
-        self.secrets.scrub(&summary(protocol, &self.secrets.without_variables(line)))
+        self.secrets.scrub(&self.condense(protocol, line, summary))
+    }
+
+    /// A request without its values.
+    pub(crate) fn show_shape(&self, protocol: Protocol, line: &str) -> String {
+        self.condense(protocol, line, shape)
+    }
+
+    /// Shortens a line, and masks its variables. One may span the segments of a path, so it is masked first.
+    /// In SQL that could remove a quote, and turn the next string into words.
+    fn condense(&self, protocol: Protocol, line: &str, shorten: fn(Protocol, &str) -> String) -> String {
+        match protocol {
+            Protocol::Postgres => self.secrets.without_variables(&shorten(protocol, line)),
+            Protocol::Redis | Protocol::Http => shorten(protocol, &self.secrets.without_variables(line)),
+        }
     }
 
     /// A request to a service.

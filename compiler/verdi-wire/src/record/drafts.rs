@@ -108,7 +108,7 @@ pub(super) fn name_entries<'s>(sections: &'s [Section], rules: &Rules) -> Vec<Ve
                 let place = format!("{} {is_answer} {}", entry.place.occurrence, entry.place.kind.shape);
                 let context =
                     Context { place: &place, request: &entry.line, is_answer, stimulus: &section.stimulus };
-                let short = scripts.shorten(text);
+                let short = scripts.shorten(text, &rules.secrets);
                 let mut words = names.read(&short, context);
                 mark_secrets(&mut words, &short, entry, is_answer, rules);
                 words

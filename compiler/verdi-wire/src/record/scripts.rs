@@ -1,5 +1,6 @@
 //! Shortens long lines. A script loses its middle, but keeps its keys and what distinguishes it from others.
 
+use crate::lines::secrets::Secrets;
 use std::collections::BTreeSet;
 use verdi_lines::{lua, quoted};
 
@@ -21,8 +22,9 @@ impl Scripts {
         Self(lines.flat_map(lua::scripts).map(|(_, script)| single_spaced(&script)).collect())
     }
 
-    /// A line with `...` in place of what is too long to read.
-    pub(super) fn shorten(&self, line: &str) -> String {
+    /// A line with `...` in place of what is too long to read. It is never cut inside the value of a
+    /// variable, whose start could not be masked.
+    pub(super) fn shorten(&self, line: &str, secrets: &Secrets) -> String {
         let mut short = String::new();
         let mut end = 0;
         for (range, script) in lua::scripts(line) {
@@ -37,7 +39,10 @@ impl Scripts {
             return short + rest;
         }
         let kept = &rest[..rest.floor_char_boundary(keys_end + LINE_MAX)];
-        format!("{short}{} ...", &kept[..kept.rfind([' ', ',']).unwrap_or(0)])
+        let variables = secrets.variables_in(rest);
+        let mut gaps = kept.rmatch_indices([' ', ',']).map(|(at, _)| at);
+        let cut = gaps.find(|at| !variables.iter().any(|variable| variable.contains(at)));
+        format!("{short}{} ...", &kept[..cut.unwrap_or(0)])
     }
 
     fn abbreviate(&self, script: &str) -> String {
@@ -100,9 +105,20 @@ mod tests {
         let keys = "'a key' ".repeat(300);
         let line =
             format!("EVAL '{}end' 301 {keys}last {}", "f(''x'') ".repeat(500), "argument ".repeat(500));
-        let short = Scripts::of([line.as_str()].into_iter()).shorten(&line);
+        let short =
+            Scripts::of([line.as_str()].into_iter()).shorten(&line, &Secrets::new(std::iter::empty()));
 
         assert!(short.starts_with(&format!("EVAL '{}...' 301 {keys}last ", "f(''x'') ".repeat(HEAD_WORDS))));
         assert!(short.ends_with("argument ..."));
+    }
+
+    #[test]
+    fn a_line_is_not_cut_inside_a_variable() {
+        let keys = "Zebra9Quux7,Kite3Heron5 Otter8Lynx2,Moose4Finch6";
+        let secrets = Secrets::new([("API_KEYS".to_owned(), keys.to_owned())].into_iter());
+        let start = format!("SET {}", "x".repeat(LINE_MAX - 35));
+
+        let short = Scripts::of(std::iter::empty()).shorten(&format!("{start} {keys}"), &secrets);
+        assert_eq!(short, format!("{start} ..."));
     }
 }

@@ -42,9 +42,10 @@ impl Run<'_, '_, '_> {
 
         let advice = "if the program is right, give `COMMIT` and `ROLLBACK` rules, and let the model's writes take \
                       effect at the commit";
+        let summary = self.rules.secrets.without_variables(&write.summary);
         Err(Halt::Undecided(Sides {
-            model: format!("{} keeps the write `{}`", self.rules.name(write.sender.service), write.summary),
-            program,
+            model: format!("{} keeps the write `{summary}`", self.rules.name(write.sender.service)),
+            program: self.rules.secrets.without_variables(&program),
             causes: vec![advice.to_owned()],
             ..Sides::default()
         }))

@@ -94,6 +94,26 @@ fn columns_that_no_rule_names_stay_out() {
 }
 
 #[test]
+#[ignore = "needs python, postgresql"]
+fn summaries_of_statements_show_no_variable_and_no_string() {
+    let mut stage = Stage::new().with_postgres(None);
+    stage.set("TABLE", "orders_7f3a9");
+    stage.set("QUOTED", "SECRET-one'");
+    sql(&stage, "CREATE TABLE orders_7f3a9 (n int)");
+
+    stage.write_snippet_model("", "", "", r#"postgres "$PG" {}"#);
+    let unchecked = "attempt(pg.Connection(), \"SELECT concat('SECRET-one''', 'SECRET-two')\")";
+    let ended = stage.assert_snippet("", unchecked, 0, &["SELECT concat"]);
+    assert!(!ended.out.contains("SECRET") && !ended.err.contains("SECRET"), "{}", ended.out);
+
+    let rules = r#"postgres "$PG" { call Add = "INSERT INTO ..." }"#;
+    stage.write_snippet_model("state rows: int = 0; on call Add { rows += 1 }", "await Db.Add", "", rules);
+    let undone =
+        "attempt(pg.Connection(), 'BEGIN', f\"INSERT INTO {os.environ['TABLE']} VALUES (1)\", 'ROLLBACK')";
+    stage.assert_snippet("", undone, 3, &["keeps the write `INSERT INTO …`"]);
+}
+
+#[test]
 #[ignore = "needs python, redis"]
 fn values_of_redis_and_the_output_of_a_process_stay_out() {
     let mut stage = Stage::new().with_redis();
