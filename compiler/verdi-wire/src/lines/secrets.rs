@@ -89,8 +89,10 @@ impl Secrets {
         }
 
         for line in value.lines() {
-            for range in labelled_values(line) {
-                self.insert_part(&line[range], true);
+            for password in field_passwords(line) {
+                let mut fields = line.split([' ', '?', '&', ';']);
+                let repeats_user = fields.any(|field| field.strip_prefix("user=") == Some(password));
+                self.insert_part(password, is_secret || !repeats_user);
             }
             self.insert_part(line.trim(), is_secret);
         }
@@ -195,6 +197,16 @@ fn labelled_values(text: &str) -> Vec<Range<usize>> {
         start = end + text[end..].chars().next().map_or(0, char::len_utf8);
     }
     found
+}
+
+/// The values of fields such as `password=a` and `"token": "a"`. They are masked everywhere, so a label that
+/// only suggests a secret, as in `authSource=admin`, is not enough.
+fn field_passwords(line: &str) -> impl Iterator<Item = &str> {
+    labelled_values(line).into_iter().filter_map(|range| {
+        let before = line[..range.start].trim_end_matches(['"', '\'', ' ']);
+        let label = before.strip_suffix('=').or_else(|| before.strip_suffix("\":"))?.to_ascii_lowercase();
+        SECRET_STEMS.iter().any(|stem| label.ends_with(stem)).then(|| &line[range])
+    })
 }
 
 /// Whether an occurrence of a value in a text is no part of a longer word.
@@ -308,10 +320,8 @@ fn url_passwords(text: &str) -> impl Iterator<Item = Range<usize>> {
     text.match_indices("://").filter_map(|(at, scheme_end)| {
         let start = at + scheme_end.len();
         let authority = text[start..].split(|sign: char| sign.is_whitespace() || sign == '/').next()?;
-        // In JSON, a quote ends the address.
-        let first_at = authority.find('@')?;
-        let end = authority[first_at..].find('"').map_or(authority.len(), |quote| first_at + quote);
-        let (login, _) = authority[..end].rsplit_once('@')?;
+        // In JSON, the next string may have an `@` too.
+        let (login, _) = authority.split("\",\"").next()?.rsplit_once('@')?;
         Some(start + login.find(':')? + 1..start + login.len())
     })
 }
@@ -401,6 +411,13 @@ mod tests {
             ("DB", "postgresql://db/app?user=app&password=Zebra9Quux7", "bad Zebra9Quux7", "bad …"),
             ("DB", "host=db user=app password=swordfish", "bad swordfish for app", "bad … for app"),
             ("CONFIG", r#"{"mq":"amqp://app:Otter8@mq","admin":"ops@example.com"}"#, "bad Otter8", "bad …"),
+            ("CONFIG", r#"{"api_token": "Otter8"}"#, "bad Otter8", "bad …"),
+            ("MQ", "amqp://app:Ze@bra\"9@mq", "bad Ze@bra\"9", "bad …"),
+            ("DB", "user=postgres password=postgres", "role postgres", "role postgres"),
+            ("DB", "mongodb://db/app?authSource=admin", "POST /admin/orders", "POST /admin/orders"),
+            ("USERS", "http://auth:8080", "port 8080", "port 8080"),
+            ("PGOPTIONS", "-c idle_session_timeout=5000", "amount=5000", "amount=5000"),
+            ("TITLE", "token: orders need a login", "GET /orders", "GET /orders"),
             ("LOGIN", "ada\ncorrect horse battery", "bad correct horse battery", "bad …"),
         ] {
             let secrets = Secrets::new([(name.to_owned(), value.to_owned())].into_iter());

@@ -76,10 +76,18 @@ pub(crate) fn summary(protocol: Protocol, line: &str) -> String {
         return shape(protocol, line);
     }
     let outline = Outline::new(line);
-    outline
-        .write()
-        .or_else(|| outline.read())
-        .unwrap_or_else(|| verdi_diagnostics::render::clip(&outline.shape(), 60, false))
+    outline.write().or_else(|| outline.read()).unwrap_or_else(|| first_words(outline.shape()))
+}
+
+/// The start of a long text. No word is cut, because a part of a variable's value could not be masked.
+fn first_words(text: String) -> String {
+    const LENGTH_MAX: usize = 60;
+    if text.len() <= LENGTH_MAX {
+        return text;
+    }
+
+    let kept = &text[..text.floor_char_boundary(LENGTH_MAX)];
+    format!("{} …", &kept[..kept.rfind(' ').unwrap_or(0)])
 }
 
 /// Whether a request may change its server.
@@ -115,6 +123,12 @@ mod tests {
         assert_eq!(summary(Protocol::Postgres, "DELETE FROM users"), "DELETE FROM users");
         assert_eq!(summary(Protocol::Postgres, "UPDATE users SET a = 1"), "UPDATE users SET a");
         assert_eq!(summary(Protocol::Http, "GET /v1/users/17?a=b x: y;"), "GET /v1/users/…");
+    }
+
+    #[test]
+    fn a_long_summary_ends_between_words() {
+        let statement = "create temporary table if not exists staging_for_tenant_zebra9quux7 (v text)";
+        assert_eq!(summary(Protocol::Postgres, statement), "create temporary table if not exists …");
     }
 
     #[test]

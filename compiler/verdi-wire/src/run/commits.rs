@@ -26,12 +26,13 @@ impl Run<'_, '_, '_> {
     pub(super) fn refuse_lost_writes(&mut self) -> Result<(), Halt> {
         let Some((write, fate)) = self.lost_write()? else { return Ok(()) };
         let asker = self.rules.name(write.sender.asker);
+        let shown = |text: &str| self.rules.secrets.without_variables(text);
         let program = match fate {
             Fate::Undone(Undoing { cause, is_end_mapped: true, .. }) => {
-                format!("{cause} has undone it, but the model's call for that statement has not")
+                format!("{} has undone it, but the model's call for that statement has not", shown(&cause))
             }
             Fate::Undone(Undoing { cause, .. }) => {
-                format!("{cause} has undone it, and no rule maps how {asker} ends that transaction")
+                format!("{} has undone it, and no rule maps how {asker} ends that transaction", shown(&cause))
             }
             Fate::Disconnected => {
                 format!("the connection of {asker} has ended without a `COMMIT`, which has undone it")
@@ -42,10 +43,10 @@ impl Run<'_, '_, '_> {
 
         let advice = "if the program is right, give `COMMIT` and `ROLLBACK` rules, and let the model's writes take \
                       effect at the commit";
-        let summary = self.rules.secrets.without_variables(&write.summary);
+        let summary = shown(&write.summary);
         Err(Halt::Undecided(Sides {
             model: format!("{} keeps the write `{summary}`", self.rules.name(write.sender.service)),
-            program: self.rules.secrets.without_variables(&program),
+            program,
             causes: vec![advice.to_owned()],
             ..Sides::default()
         }))
