@@ -144,6 +144,14 @@ fn each_allowed_pair_shows_a_run_and_passes_a_claim() {
 }
 
 #[test]
+fn a_search_that_begins_again_keeps_its_folder() {
+    let pairs = model::FEATURES.map(|other| [Feature::Disk, other]);
+    for pair in pairs.into_iter().filter(model::is_allowed) {
+        check(&pair).unwrap();
+    }
+}
+
+#[test]
 #[ignore = "long"]
 fn a_short_run_is_shown_although_the_search_reaches_its_time_limit() {
     let folder = tempfile::tempdir().unwrap();

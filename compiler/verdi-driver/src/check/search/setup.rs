@@ -21,7 +21,9 @@ use std::rc::Rc;
 use std::sync::Arc;
 use verdi_core::Program;
 use verdi_diagnostics::Files;
-use verdi_explore::{Answer, DeadPacketUse, FaultSite, Feature, Options, Order, Outcome, StopReason};
+use verdi_explore::{
+    Answer, DeadPacketUse, DiskFolder, FaultSite, Feature, Options, Order, Outcome, StopReason,
+};
 use verdi_interp::Interp;
 use verdi_machine::{Machine, Milestones};
 use verdi_search::Searcher;
@@ -78,7 +80,8 @@ impl Setup {
         if forgets && schedule.is_none() {
             return Err(time::needs_bound(program, *span, None).into());
         }
-        Self::new(target, Attempt::default(), schedule, true)
+        let disk = request.storage.disk.as_deref().map(disk::open).transpose()?;
+        Self::new(target, Attempt::default(), schedule, true, disk)
     }
 
     /// The attempt that follows this one.
@@ -86,19 +89,22 @@ impl Setup {
     /// # Errors
     /// See [`Self::first`].
     pub(in crate::check) fn after(&self, retry: Retry) -> Result<Self, Error> {
-        match retry {
+        let (attempt, schedule, resumes) = match retry {
             Retry::Restart(restart) => {
                 let attempt = self.attempt.after(restart).unwrap_or_else(|| {
                     unreachable!("{:?} has no reduction that causes {restart:?}", self.attempt)
                 });
                 let resumes =
                     matches!(restart, Restart::SavedWithAllData | Restart::SavedWithoutStrictProperties);
-                Self::new(&self.target, attempt, self.schedule.clone(), resumes)
+                (attempt, self.schedule.clone(), resumes)
             }
-            Retry::Later => Self::new(&self.target, self.attempt, self.schedule.clone(), self.resumes),
+            Retry::Later => (self.attempt, self.schedule.clone(), self.resumes),
             // With another memory, it is another program.
-            Retry::Memory(schedule) => Self::new(&self.target, Attempt::default(), Some(*schedule), false),
-        }
+            Retry::Memory(schedule) => (Attempt::default(), Some(*schedule), false),
+        };
+
+        // This attempt still has the lock of the folder, so it cannot be opened again.
+        Self::new(&self.target, attempt, schedule, resumes, self.options.disk.clone())
     }
 
     fn new(
@@ -106,6 +112,7 @@ impl Setup {
         attempt: Attempt,
         schedule: Option<Schedule>,
         resumes: bool,
+        disk: Option<Arc<DiskFolder>>,
     ) -> Result<Self, Error> {
         let request = &target.request;
         let program = match &schedule {
@@ -120,7 +127,7 @@ impl Setup {
         };
         let plain = reductions.without_strict_properties().filter(|_| attempt.given_up > GivenUp::Slice);
         let reductions = plain.unwrap_or(reductions);
-        let options = options_of(target, &program, &reductions)?;
+        let options = options_of(target, &program, &reductions, disk);
 
         // Only a search that runs all code in this process, from the first world on, can tell what has run.
         let is_resumed = resumes && request.storage.resume_from.is_some();
@@ -282,18 +289,23 @@ impl Setup {
     }
 }
 
-fn options_of(target: &Target, program: &Program, reductions: &Reductions) -> anyhow::Result<Options> {
+fn options_of(
+    target: &Target,
+    program: &Program,
+    reductions: &Reductions,
+    disk: Option<Arc<DiskFolder>>,
+) -> Options {
     let storage = &target.request.storage;
     let forgets =
         program.clocks.as_ref().is_some_and(|clocks| clocks.memory.is_some()) && program.keeps_instants();
-    Ok(reductions.applied_to(Options {
+    reductions.applied_to(Options {
         // The search ends when all properties that the check names are decided.
         background: target.implicit.into_iter().collect(),
         expected: program.properties.iter().filter(|(_, it)| is_expected_run(it)).map(|(id, _)| id).collect(),
         // Other machines would not know that it ends.
         ends_at_fault: (reductions.has_strict_properties() || reductions.is_sliced() || forgets)
             && storage.hosts.is_none(),
-        disk: storage.disk.as_deref().map(disk::open).transpose()?,
+        disk,
         ..target.request.base.clone()
-    }))
+    })
 }
