@@ -89,7 +89,9 @@ fn swarm<'m>(
         stats: Stats::default(),
         covered: SwarmCoverage { bits: memory.bits, ..SwarmCoverage::default() },
     };
-    for round in found {
+    // Later rounds have run only if another thread had already begun them.
+    let needed = found.iter().position(|round| round.goal_met).map_or(found.len(), |last| last + 1);
+    for round in found.into_iter().take(needed) {
         totals.absorb(round);
         let answers = &totals.findings.answers;
         if options.is_decided(answers.len(), |property| answers[property].is_some()) {

@@ -11,7 +11,7 @@ use verdi_explore::{
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
 use verdi_machine::{Budget, IndexedMachine, Machine};
-use verdi_tests::{agree, assert_reached, models, programs, shard, shown};
+use verdi_tests::{agree, assert_reached, models, programs, root, shard, shown};
 
 pub(super) const EVERY_WORLD: &str = "all worlds found with bits";
 
@@ -90,6 +90,17 @@ pub(super) fn compare(subject: &Subject, tally: &mut Tally) {
 fn comparable(outcome: (Outcome, SwarmCoverage)) -> impl PartialEq + std::fmt::Debug {
     let (Outcome { answers, fault, coverage, stats }, coverage_estimate) = outcome;
     (answers, fault, coverage, (stats.distinct, stats.transitions, stats.levels), coverage_estimate)
+}
+
+#[test]
+fn without_a_first_world_only_one_round_counts() {
+    let (_, program) = models::of(&root().join("tests/suite/ast_interpreter/no_first_world.verdi")).remove(0);
+    let machine = machine(program);
+    for _ in 0..50 {
+        let (_, coverage) =
+            swarm(&machine, 8, &Options { count_all: true, workers: 8, ..Options::default() });
+        assert_eq!(coverage.rounds, 1);
+    }
 }
 
 #[test]
