@@ -55,6 +55,8 @@ fn sample(machine: &Machine, world: &World) -> Sample {
         // Countdowns follow the clock.
         let fields =
             program.kind_of(node).fields.iter().take_while(|(_, field)| field.role != FieldRole::Clock);
+        // A proof does not know whether a node is up.
+        let fields = fields.filter(|(_, field)| field.role != FieldRole::Up);
         let fields = fields.map(|(id, field)| plain(field.ty, world.node(node).field(id)));
         fields
             .chain(

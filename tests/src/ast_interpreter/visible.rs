@@ -34,12 +34,15 @@ impl World {
     }
 }
 
-/// An internal field that is empty or false counts as absent, because the compiler removes unused ones.
+/// An internal field that is empty, false, zero or `None` counts as absent, because the compiler removes unused
+/// ones.
 fn is_compared((name, value): &(SmolStr, CoreValue)) -> bool {
     let is_empty = match value {
         CoreValue::Set(items) => items.is_empty(),
         CoreValue::Map(pairs) => pairs.is_empty(),
         CoreValue::Bool(is_set) => !is_set,
+        CoreValue::Int(number) => *number == 0,
+        CoreValue::Data(tag, fields) => *tag == 0 && fields.is_empty(),
         _ => false,
     };
     !(is_empty && name.starts_with('_'))
