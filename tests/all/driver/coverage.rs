@@ -16,7 +16,7 @@ use verdi_driver::{Reporter, Session};
 use verdi_explore::{Go, Options};
 use verdi_interp::Interp;
 use verdi_machine::{Fired, Machine, Model, NodeEvent, World};
-use verdi_tests::{assert_reached, sample};
+use verdi_tests::{assert_reached, root, sample};
 
 /// A system with much code that its checks do not exercise.
 const DEAD: &str = r#"system Shop(clients: int = 2) {
@@ -573,6 +573,20 @@ fn json_has_it_all() {
     assert_eq!(json["branches"][0]["sides"][1]["mark"], "always holds");
     assert_eq!(json["rules"][2]["state"], "never enabled");
     assert_eq!(json["partial"], serde_json::json!([]));
+}
+
+#[test]
+fn code_that_the_compiler_adds_is_not_reported() {
+    let options = CheckOptions { coverage: true, worlds_max: Some(50), ..CheckOptions::default() };
+    for example in ["workflow", "session_lock"] {
+        let text = std::fs::read_to_string(root().join(format!("examples/{example}.verdi"))).unwrap();
+        let (session, coverage, _) = run(&text, &options);
+        let report = coverage.unwrap();
+
+        let json = coverage_json(&session.files, &report).to_string();
+        assert!(!json.contains('#'), "{example}: {json}");
+        assert!(report.branches.iter().all(|branch| session.files.slice(branch.span) != "Desk"));
+    }
 }
 
 #[test]

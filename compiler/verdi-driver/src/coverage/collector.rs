@@ -8,7 +8,7 @@ use super::report::{Branch, CoverageReport, Function, FunctionKind, RuleCount, S
 use super::rules::rules;
 use crate::session::Session;
 use std::collections::{BTreeMap, BTreeSet};
-use verdi_core::{ColdSort, FuncId, Program};
+use verdi_core::{ColdSort, CtorRole, FuncId, Program};
 use verdi_diagnostics::Span;
 use verdi_hir::hir;
 use verdi_search::recording::{CountedEvent, Counts};
@@ -140,7 +140,8 @@ impl CoverageCollector {
         let takers =
             |of: fn(&verdi_core::Kind) -> Option<FuncId>| program.kinds.values().filter_map(of).collect();
         let (on_message, on_input) = (takers(|kind| kind.on_message), takers(|kind| kind.on_input));
-        for (tag, variant) in (0..).zip(&members.messages).filter(|(_, it)| self.points.is_own(it.span)) {
+        let messages = (0..).zip(&members.messages).filter(|(_, it)| it.role != CtorRole::Restart);
+        for (tag, variant) in messages.filter(|(_, it)| self.points.is_own(it.span)) {
             let traffic =
                 self.traffic.entry(variant.span).or_insert_with(|| traffic(TrafficKind::Message, variant));
             traffic.sent += events(&|event| *event == CountedEvent::Sent(tag));

@@ -11,7 +11,7 @@ use crate::session::Session;
 use smol_str::SmolStr;
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
-use verdi_core::{FileId, Program, RuleId, Span};
+use verdi_core::{FileId, Program, RuleId, Span, is_hidden};
 use verdi_hir::hir::{
     self, ClaimKind, Code, CtorRef, Event, Expr, FnRole, PatternKind, PropertyKind, Subject, SystemId,
     WaitFor,
@@ -89,9 +89,8 @@ impl Points {
     pub(super) fn new(session: &Session) -> Self {
         let library = session.files.ids().filter(|file| session.is_library(*file)).collect();
         let (program, mut points) = (&session.program, Self { library, ..Self::default() });
-        for def in
-            program.fns.values().filter(|def| !def.role.asks_instance() && def.role != FnRole::Dispatch)
-        {
+        let written = program.fns.values().filter(|def| !is_hidden(&def.name));
+        for def in written.filter(|def| !def.role.asks_instance() && def.role != FnRole::Dispatch) {
             points.function(FunctionKind::Fn, def.name.to_string(), def.span, &def.code);
         }
 
@@ -175,9 +174,12 @@ impl Points {
             let name = format!("{}: proc {}", kind.name, proc.name);
             self.function(FunctionKind::Proc, name, proc.span, &proc.code);
         }
-        for handler in &kind.handlers {
+
+        // The code that restarts stored timers has the span of the node's name.
+        for handler in kind.handlers.iter().filter(|handler| handler.span != kind.span) {
             self.handler(members, kind, handler);
         }
+        self.branches.retain(|branch| branch.span != kind.span);
     }
 
     fn handler(&mut self, members: &hir::Members, kind: &hir::Kind, handler: &hir::Handler) {
