@@ -37,6 +37,9 @@ const SECRET_PARTS: [&str; 23] = [
 /// These also count inside a longer part, as in `PGPASSWORD`.
 const SECRET_STEMS: [&str; 5] = ["password", "passwd", "passphrase", "secret", "token"];
 
+/// Besides these, the label of a password may end in one of the following.
+const PASSWORD_ENDINGS: [&str; 4] = ["bearer", "key", "pass", "pwd"];
+
 /// The kinds of keys that are no secrets.
 const PUBLIC_KEYS: [&str; 9] =
     ["cache", "foreign", "idempotency", "job", "lock", "partition", "primary", "routing", "unique"];
@@ -203,9 +206,15 @@ fn labelled_values(text: &str) -> Vec<Range<usize>> {
 /// only suggests a secret, as in `authSource=admin`, is not enough.
 fn field_passwords(line: &str) -> impl Iterator<Item = &str> {
     labelled_values(line).into_iter().filter_map(|range| {
-        let before = line[..range.start].trim_end_matches(['"', '\'', ' ']);
-        let label = before.strip_suffix('=').or_else(|| before.strip_suffix("\":"))?.to_ascii_lowercase();
-        SECRET_STEMS.iter().any(|stem| label.ends_with(stem)).then(|| &line[range])
+        let before = line[..range.start].trim_end_matches(['"', '\'', '\\', ' ']);
+        let is_sentence = before.ends_with(':') && line[range.end..].starts_with(' ');
+
+        let words = before.split(|sign: char| !sign.is_ascii_alphanumeric() && sign != '_' && sign != '-');
+        let label = words.rev().find(|word| !word.is_empty())?;
+        let mut endings = SECRET_STEMS.iter().chain(&PASSWORD_ENDINGS);
+        let is_password =
+            suggests_secret(label) && endings.any(|it| label.to_ascii_lowercase().ends_with(it));
+        (is_password && !is_sentence).then(|| &line[range])
     })
 }
 
@@ -321,7 +330,10 @@ fn url_passwords(text: &str) -> impl Iterator<Item = Range<usize>> {
         let start = at + scheme_end.len();
         let authority = text[start..].split(|sign: char| sign.is_whitespace() || sign == '/').next()?;
         // In JSON, the next string may have an `@` too.
-        let (login, _) = authority.split("\",\"").next()?.rsplit_once('@')?;
+        let first_at = authority.find('@')?;
+        let closings = ["\",", "\"}", "\"]"].iter().filter_map(|it| authority[first_at..].find(it));
+        let end = closings.min().map_or(authority.len(), |closing| first_at + closing);
+        let (login, _) = authority[..end].rsplit_once('@')?;
         Some(start + login.find(':')? + 1..start + login.len())
     })
 }
@@ -415,6 +427,7 @@ mod tests {
             ("MQ", "amqp://app:Ze@bra\"9@mq", "bad Ze@bra\"9", "bad …"),
             ("DB", "user=postgres password=postgres", "role postgres", "role postgres"),
             ("DB", "mongodb://db/app?authSource=admin", "POST /admin/orders", "POST /admin/orders"),
+            ("MQ", "exchange=shop routing_key=orders", "GET /orders", "GET /orders"),
             ("USERS", "http://auth:8080", "port 8080", "port 8080"),
             ("PGOPTIONS", "-c idle_session_timeout=5000", "amount=5000", "amount=5000"),
             ("TITLE", "token: orders need a login", "GET /orders", "GET /orders"),
@@ -422,6 +435,25 @@ mod tests {
         ] {
             let secrets = Secrets::new([(name.to_owned(), value.to_owned())].into_iter());
             assert_eq!(secrets.scrub(text), expected, "{name}");
+        }
+    }
+
+    #[test]
+    fn a_password_inside_a_variable_is_secret_by_itself() {
+        for value in [
+            "host=db password = Otter8 user=app",
+            r#"{"password" : "Otter8"}"#,
+            "{'password': 'Otter8'}",
+            "user: app\npassword: Otter8",
+            "Driver=x;Uid=app;Pwd=Otter8;",
+            "https://api.example/v1?api_key=Otter8",
+            r#"{"apiKey":"Otter8"}"#,
+            "AccountName=a;AccountKey=Otter8",
+            "Bearer Otter8",
+            r#"{"mq":{"url":"amqp://app:Otter8@mq"},"admin":"ops@example.com"}"#,
+        ] {
+            let secrets = Secrets::new([("SETTING".to_owned(), value.to_owned())].into_iter());
+            assert_eq!(secrets.scrub("bad Otter8"), "bad …", "{value}");
         }
     }
 
