@@ -2,7 +2,9 @@
 
 mod escapes;
 pub(crate) mod fill;
+pub(crate) mod labels;
 pub(crate) mod secrets;
 pub(crate) mod shape;
 pub(crate) mod shown;
+mod urls;
 pub(crate) mod values;

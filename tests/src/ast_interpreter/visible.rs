@@ -34,8 +34,8 @@ impl World {
     }
 }
 
-/// An internal field that is empty, false, zero or `None` counts as absent, because the compiler removes
-/// unused ones.
+/// An internal field that is empty, false, zero or a first variant such as `None` counts as absent, because
+/// the compiler removes unused ones.
 fn is_compared((name, value): &(SmolStr, CoreValue)) -> bool {
     let is_empty = match value {
         CoreValue::Set(items) => items.is_empty(),

@@ -2,47 +2,12 @@
 //! in drafts, and in what processes print.
 
 use super::escapes::{Spellings, ends_with_escape};
-use super::values::{Value, is_name, is_trivial};
+use super::labels::{field_passwords, is_secret_label, repeats_user, secret_fields, suggests_secret};
+use super::urls::{is_default, is_path, url_passwords, url_tokens};
+use super::values::{Value, is_trivial};
 use percent_encoding::percent_decode_str;
 use std::collections::BTreeSet;
 use std::ops::Range;
-
-/// The parts of names that suggest a secret.
-const SECRET_PARTS: [&str; 23] = [
-    "apikey",
-    "auth",
-    "authorization",
-    "bearer",
-    "cookie",
-    "credential",
-    "credentials",
-    "cvc",
-    "cvv",
-    "digest",
-    "hash",
-    "hmac",
-    "jwt",
-    "otp",
-    "pass",
-    "pin",
-    "private",
-    "pw",
-    "pwd",
-    "salt",
-    "session",
-    "sig",
-    "signature",
-];
-
-/// These also count inside a longer part, as in `PGPASSWORD`.
-const SECRET_STEMS: [&str; 5] = ["password", "passwd", "passphrase", "secret", "token"];
-
-/// Besides these, the label of a password may end in one of the following.
-const PASSWORD_ENDINGS: [&str; 4] = ["bearer", "key", "pass", "pwd"];
-
-/// The kinds of keys that are no secrets.
-const PUBLIC_KEYS: [&str; 9] =
-    ["cache", "foreign", "idempotency", "job", "lock", "partition", "primary", "routing", "unique"];
 
 /// Shorter values of variables would be found by accident.
 const VARIABLE_MIN: usize = 6;
@@ -50,9 +15,6 @@ const SECRET_VARIABLE_MIN: usize = 4;
 const SHORT_VARIABLE_MAX: usize = 8;
 
 const PATH_TOKEN_MIN: usize = 20;
-
-/// The shortest segment of a variable's web address that may be a token, as in that of a webhook.
-const URL_TOKEN_MIN: usize = 8;
 
 /// The values of the environment, which the processes inherit.
 pub(crate) struct Secrets {
@@ -93,9 +55,7 @@ impl Secrets {
 
         for line in value.lines() {
             for password in field_passwords(line) {
-                let mut fields = line.split([' ', '?', '&', ';']);
-                let repeats_user = fields.any(|field| field.strip_prefix("user=") == Some(password));
-                self.insert_part(password, is_secret || !repeats_user);
+                self.insert_part(password, is_secret || !repeats_user(password, line));
             }
             self.insert_part(line.trim(), is_secret);
         }
@@ -171,51 +131,27 @@ impl Secrets {
 
     /// Like [`Self::scrub`], but only a variable may span several lines.
     pub(crate) fn scrub_lines(&self, text: &str) -> String {
-        let mut found = self.variables_in(text);
-        found.extend(url_passwords(text));
-
+        let mut found = self.unlabelled_in(text);
         let mut start = 0;
         for line in text.split('\n') {
-            found.extend(labelled_values(line).into_iter().map(|it| start + it.start..start + it.end));
+            let values = secret_fields(line).into_iter().map(|field| field.value);
+            found.extend(values.map(|value| start + value.start..start + value.end));
             start += line.len() + 1;
         }
         masked(text, found)
     }
 
     fn in_text(&self, text: &str) -> Vec<Range<usize>> {
-        let mut found = self.variables_in(text);
-        found.extend(url_passwords(text));
-        found.extend(labelled_values(text));
+        let mut found = self.unlabelled_in(text);
+        found.extend(secret_fields(text).into_iter().map(|field| field.value));
         found
     }
-}
 
-/// The values in a text whose labels suggest a secret.
-fn labelled_values(text: &str) -> Vec<Range<usize>> {
-    let mut found = Vec::new();
-    let mut start = 0;
-    for word in text.split(|sign: char| !sign.is_ascii_alphanumeric() && sign != '_' && sign != '-') {
-        let end = start + word.len();
-        found.extend(value_after(text, start..end).filter(|value| !is_trivial(&text[value.clone()])));
-        start = end + text[end..].chars().next().map_or(0, char::len_utf8);
+    fn unlabelled_in(&self, text: &str) -> Vec<Range<usize>> {
+        let mut found = self.variables_in(text);
+        found.extend(url_passwords(text));
+        found
     }
-    found
-}
-
-/// The values of fields such as `password=a` and `"token": "a"`. They are masked everywhere, so a label that
-/// only suggests a secret, as in `authSource=admin`, is not enough.
-fn field_passwords(line: &str) -> impl Iterator<Item = &str> {
-    labelled_values(line).into_iter().filter_map(|range| {
-        let before = line[..range.start].trim_end_matches(['"', '\'', '\\', ' ']);
-        let is_sentence = before.ends_with(':') && line[range.end..].starts_with(' ');
-
-        let words = before.split(|sign: char| !sign.is_ascii_alphanumeric() && sign != '_' && sign != '-');
-        let label = words.rev().find(|word| !word.is_empty())?;
-        let mut endings = SECRET_STEMS.iter().chain(&PASSWORD_ENDINGS);
-        let is_password =
-            suggests_secret(label) && endings.any(|it| label.to_ascii_lowercase().ends_with(it));
-        (is_password && !is_sentence).then(|| &line[range])
-    })
 }
 
 /// Whether an occurrence of a value in a text is no part of a longer word.
@@ -243,101 +179,6 @@ pub(crate) fn masked(text: &str, mut parts: Vec<Range<usize>>) -> String {
     out + &text[end..]
 }
 
-/// Whether the name of a variable, a column, a field or a header suggests a secret.
-pub(crate) fn suggests_secret(name: &str) -> bool {
-    let mut spaced = String::new();
-    for (at, sign) in name.char_indices() {
-        if sign.is_uppercase() && name[..at].ends_with(char::is_lowercase) {
-            spaced.push(' ');
-        }
-        spaced.push(sign.to_ascii_lowercase());
-    }
-
-    let parts: Vec<&str> =
-        spaced.split(|sign: char| !sign.is_alphanumeric()).filter(|it| !it.is_empty()).collect();
-    let is_secret =
-        |part: &&str| SECRET_PARTS.contains(part) || SECRET_STEMS.iter().any(|stem| part.contains(stem));
-    parts.iter().any(is_secret) || matches!(parts[..], [.., kind, "key"] if !PUBLIC_KEYS.contains(&kind))
-}
-
-/// `key` and `code` are secret in HTTP, but common as columns. `before` ends at the value.
-fn is_secret_label(label: &str, before: &str) -> bool {
-    let before = before.trim_end_matches(['\'', '"', ' ']);
-    suggests_secret(label) || ["key=", "code=", "\"key\":"].iter().any(|field| before.ends_with(field))
-}
-
-/// The value that follows a word, if the word suggests a secret: `token=a`, `"token": "a"` or `Bearer a`.
-fn value_after(text: &str, word: Range<usize>) -> Option<Range<usize>> {
-    let name = &text[word.clone()];
-    let rest = &text[word.end..];
-    let value = match name {
-        "" => return None,
-        "Bearer" | "Basic" => rest.strip_prefix(' ')?,
-        _ => rest
-            .trim_start_matches(['"', '\'', '\\', ' ', '\t'])
-            .strip_prefix(['=', ':'])?
-            .trim_start_matches(['>', ' ', '\t']),
-    };
-    let start = text.len() - value.len();
-    if name != "Basic" && !is_secret_label(name, &text[..start]) {
-        return None;
-    }
-
-    let bare = value.trim_start_matches(['"', '\'', '\\']);
-    let quotes = &value[..value.len() - bare.len()];
-    let length = match quotes {
-        // These headers have several words.
-        "" if ["authorization", "cookie"].iter().any(|it| name.to_lowercase().ends_with(it)) => None,
-        "" => bare.find(|sign: char| sign.is_whitespace() || "&,;)]}'\"".contains(sign)),
-        _ => bare.find(quotes),
-    };
-    let start = start + quotes.len();
-    Some(start..start + length.unwrap_or(bare.len()))
-}
-
-/// Whether the password of a URL repeats its user or its scheme, as in `amqp://guest:guest@`.
-fn is_default(password: &str, before: &str) -> bool {
-    let Some((start, user)) = before.rsplit_once("://") else { return false };
-    let scheme = start.rsplit(|sign: char| !sign.is_ascii_alphanumeric() && sign != '+').next();
-    let server = scheme.unwrap_or_default().split('+').next();
-    user.strip_suffix(':') == Some(password)
-        || server == Some(password)
-        || server == Some("postgresql") && password == "postgres"
-}
-
-/// Whether a value is a path. A key in Base64 may begin with a slash too.
-fn is_path(value: &str) -> bool {
-    value.strip_prefix('/').and_then(|rest| rest.split(['/', ':']).next()).is_some_and(|it| !looks_random(it))
-}
-
-/// Whether a segment of a path looks generated, unlike `checkout`, `oauth2` or `2010-04-01`.
-fn looks_random(segment: &str) -> bool {
-    const WRITTEN_MAX: usize = 15;
-    !is_name(segment) && (segment.contains(char::is_uppercase) || segment.len() > WRITTEN_MAX)
-}
-
-/// The segments of the path of a web address that no programmer has written.
-fn url_tokens(value: &str) -> impl Iterator<Item = &str> {
-    let address = value.strip_prefix("https://").or_else(|| value.strip_prefix("http://"));
-    let without_query = address.and_then(|it| it.split(['?', '#', ' ', ',', '\n']).next());
-    let segments = without_query.unwrap_or_default().split('/').skip(1);
-    segments.filter(|segment| segment.len() >= URL_TOKEN_MIN && looks_random(segment))
-}
-
-/// The passwords in `scheme://user:password@host`.
-fn url_passwords(text: &str) -> impl Iterator<Item = Range<usize>> {
-    text.match_indices("://").filter_map(|(at, scheme_end)| {
-        let start = at + scheme_end.len();
-        let authority = text[start..].split(|sign: char| sign.is_whitespace() || sign == '/').next()?;
-        // In JSON, the next string may have an `@` too.
-        let first_at = authority.find('@')?;
-        let closings = ["\",", "\"}", "\"]"].iter().filter_map(|it| authority[first_at..].find(it));
-        let end = closings.min().map_or(authority.len(), |closing| first_at + closing);
-        let (login, _) = authority[..end].rsplit_once('@')?;
-        Some(start + login.find(':')? + 1..start + login.len())
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -355,6 +196,14 @@ mod tests {
                 r#"{"apiKey": "a b", 'lock_key': 'c', token: 1}"#,
                 r#"{"apiKey": "…", 'lock_key': 'c', token: 1}"#,
             ),
+            ("no route to redis://a:b/c/d@e/0", "no route to redis://a:…@e/0"),
+            (
+                "http://a:80/@b http://[::1]/@c http://d/e:f@g",
+                "http://a:80/@b http://[::1]/@c http://d/e:f@g",
+            ),
+            (r#"{"a":"http://b","c":"d/e@f"}"#, r#"{"a":"http://b","c":"d/e@f"}"#),
+            ("file://C:/a/@b http://c:${PORT}/d@e", "file://C:/a/@b http://c:${PORT}/d@e"),
+            ("WHERE key = 'theme'", "WHERE key = 'theme'"),
             ("Authorization: Token YTpi", "Authorization: …"),
             ("KeyError: 'author'", "KeyError: 'author'"),
         ] {
@@ -431,6 +280,16 @@ mod tests {
             ("USERS", "http://auth:8080", "port 8080", "port 8080"),
             ("PGOPTIONS", "-c idle_session_timeout=5000", "amount=5000", "amount=5000"),
             ("TITLE", "token: orders need a login", "GET /orders", "GET /orders"),
+            ("CONFIG", "user: app\npassword: two words # old", "bad two words", "bad …"),
+            ("CONFIG", "user: app\npassword: swordfish # old", "bad swordfish", "bad …"),
+            ("CONFIG", "user: app\npassword: a&b,c)d", "bad a&b,c)d", "bad …"),
+            ("DB", "Uid=app;Pwd=two words;Server=db", "bad two words", "bad …"),
+            ("DB", "Uid=app;Pwd={two;words};", "bad two;words", "bad …"),
+            ("CONFIG", "user: app\npassword: ab;Otter8", "bad ab;Otter8", "bad …"),
+            ("CONFIG", r#"{"key":"orders"}"#, "GET /orders", "GET /orders"),
+            ("DB", "postgres://app:7+Ab/cd@db", "bad 7+Ab/cd", "bad …"),
+            ("PLAN", "Basic support", "GET /support", "GET /support"),
+            ("DB", "postgresql://app:Otter/8+a@db/shop", "bad Otter/8+a in shop", "bad … in shop"),
             ("LOGIN", "ada\ncorrect horse battery", "bad correct horse battery", "bad …"),
         ] {
             let secrets = Secrets::new([(name.to_owned(), value.to_owned())].into_iter());
@@ -450,6 +309,12 @@ mod tests {
             r#"{"apiKey":"Otter8"}"#,
             "AccountName=a;AccountKey=Otter8",
             "Bearer Otter8",
+            "Authorization: Basic Otter8",
+            "Endpoint=sb://bus.example/;Key=Otter8",
+            "https://maps.example/api?key=Otter8&zoom=3",
+            "password: Otter8 # of the test server",
+            "{ password: Otter8 }",
+            "password: Otter8 is the default",
             r#"{"mq":{"url":"amqp://app:Otter8@mq"},"admin":"ops@example.com"}"#,
         ] {
             let secrets = Secrets::new([("SETTING".to_owned(), value.to_owned())].into_iter());

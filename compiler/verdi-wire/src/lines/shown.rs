@@ -1,7 +1,8 @@
 //! What reports show of a line. People keep reports in CI, so a value appears only if the rules name or
 //! compare it. `…` stands for the others.
 
-use super::secrets::{masked, suggests_secret};
+use super::labels::suggests_secret;
+use super::secrets::masked;
 use super::shape::{abbreviated, shape, summary};
 use super::values::{Direction, Value, is_trivial, values};
 use crate::rules::{NodeId, Rules};

@@ -3,7 +3,7 @@
 //! Only what is known to be structure counts as such. All other text is a value, and may be secret.
 
 use super::fill::is_json;
-use super::secrets::suggests_secret;
+use super::labels::suggests_secret;
 use std::ops::Range;
 use verdi_hir::hir::Protocol;
 use verdi_lines::lua;

@@ -2,7 +2,7 @@
 
 use super::names::Word;
 use super::section::Entry;
-use crate::lines::secrets::suggests_secret;
+use crate::lines::labels::suggests_secret;
 use crate::lines::values::{Direction, values};
 use crate::rules::Rules;
 use std::ops::Range;

@@ -2,7 +2,7 @@
 
 use super::Run;
 use super::belief::Belief;
-use crate::lines::secrets::suggests_secret;
+use crate::lines::labels::suggests_secret;
 use crate::lines::values::is_trivial;
 use crate::model::Reading;
 use crate::rules::NodeId;

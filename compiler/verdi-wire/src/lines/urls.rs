@@ -1,0 +1,78 @@
+//! Finds the passwords and tokens in URLs.
+
+use super::values::is_name;
+use std::ops::Range;
+
+/// The shortest segment of a variable's web address that may be a token, as in that of a webhook.
+const URL_TOKEN_MIN: usize = 8;
+
+/// The passwords in `scheme://user:password@host`.
+pub(super) fn url_passwords(text: &str) -> impl Iterator<Item = Range<usize>> {
+    text.match_indices("://").filter_map(|(at, scheme_end)| {
+        let start = at + scheme_end.len();
+        let authority = authority(&text[start..])?;
+
+        // In JSON, the next string may have an `@` too.
+        let first_at = authority.find('@')?;
+        let end = first_at + string_length(&authority[first_at..]);
+        let (login, _) = authority[..end].rsplit_once('@')?;
+        Some(start + login.find(':')? + 1..start + login.len())
+    })
+}
+
+/// The login and the host at the start of a text. People forget to escape the slashes of a password.
+fn authority(text: &str) -> Option<&str> {
+    let is_end = |sign: char| sign.is_whitespace() || sign == '/';
+    let first = text.split(is_end).next()?;
+    if first.contains('@') || is_host(first) {
+        return Some(first);
+    }
+
+    let word = text.split("://").next()?.split(char::is_whitespace).next()?;
+    let at = word[..string_length(word)].find('@')?;
+    Some(&word[..at + word[at..].find(is_end).unwrap_or(word.len() - at)])
+}
+
+/// Whether a text begins with a host. After a colon, it needs a port or a placeholder for one.
+fn is_host(text: &str) -> bool {
+    let Some((name, port)) = text.split_once(':') else { return true };
+    let rest = port.trim_start_matches(|sign: char| sign.is_ascii_digit());
+    let is_number =
+        rest.len() < port.len() && rest.chars().next().is_none_or(|it| "\"'?#,;)]}>\\".contains(it));
+    let is_drive = name.len() == 1 && port.is_empty();
+    name.starts_with('[') || is_number || is_drive || port.starts_with('{') || port.starts_with("${")
+}
+
+/// The length of a text up to the end of the string of JSON in which it begins.
+fn string_length(text: &str) -> usize {
+    ["\",", "\"}", "\"]"].iter().filter_map(|closing| text.find(closing)).min().unwrap_or(text.len())
+}
+
+/// Whether the password of a URL repeats its user or its scheme, as in `amqp://guest:guest@`.
+pub(super) fn is_default(password: &str, before: &str) -> bool {
+    let Some((start, user)) = before.rsplit_once("://") else { return false };
+    let scheme = start.rsplit(|sign: char| !sign.is_ascii_alphanumeric() && sign != '+').next();
+    let server = scheme.unwrap_or_default().split('+').next();
+    user.strip_suffix(':') == Some(password)
+        || server == Some(password)
+        || server == Some("postgresql") && password == "postgres"
+}
+
+/// Whether a value is a path. A key in Base64 may begin with a slash too.
+pub(super) fn is_path(value: &str) -> bool {
+    value.strip_prefix('/').and_then(|rest| rest.split(['/', ':']).next()).is_some_and(|it| !looks_random(it))
+}
+
+/// Whether a segment of a path looks generated, unlike `checkout`, `oauth2` or `2010-04-01`.
+fn looks_random(segment: &str) -> bool {
+    const WRITTEN_MAX: usize = 15;
+    !is_name(segment) && (segment.contains(char::is_uppercase) || segment.len() > WRITTEN_MAX)
+}
+
+/// The segments of the path of a web address that no programmer has written.
+pub(super) fn url_tokens(value: &str) -> impl Iterator<Item = &str> {
+    let address = value.strip_prefix("https://").or_else(|| value.strip_prefix("http://"));
+    let without_query = address.and_then(|it| it.split(['?', '#', ' ', ',', '\n']).next());
+    let segments = without_query.unwrap_or_default().split('/').skip(1);
+    segments.filter(|segment| segment.len() >= URL_TOKEN_MIN && looks_random(segment))
+}
