@@ -203,6 +203,7 @@ mod tests {
             ),
             (r#"{"a":"http://b","c":"d/e@f"}"#, r#"{"a":"http://b","c":"d/e@f"}"#),
             ("file://C:/a/@b http://c:${PORT}/d@e", "file://C:/a/@b http://c:${PORT}/d@e"),
+            ("<a>http://b:80</a><c>d@e</c>", "<a>http://b:80</a><c>d@e</c>"),
             ("WHERE key = 'theme'", "WHERE key = 'theme'"),
             ("Authorization: Token YTpi", "Authorization: …"),
             ("KeyError: 'author'", "KeyError: 'author'"),

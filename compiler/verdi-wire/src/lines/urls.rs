@@ -38,7 +38,7 @@ fn is_host(text: &str) -> bool {
     let Some((name, port)) = text.split_once(':') else { return true };
     let rest = port.trim_start_matches(|sign: char| sign.is_ascii_digit());
     let is_number =
-        rest.len() < port.len() && rest.chars().next().is_none_or(|it| "\"'?#,;)]}>\\".contains(it));
+        rest.len() < port.len() && rest.chars().next().is_none_or(|it| "\"'?#&,;)]}<>\\".contains(it));
     let is_drive = name.len() == 1 && port.is_empty();
     name.starts_with('[') || is_number || is_drive || port.starts_with('{') || port.starts_with("${")
 }
