@@ -42,6 +42,18 @@ const PART_BYTES: usize = 4 << 20;
 /// Only the root of a crate may have this attribute.
 const RECURSION_LIMIT: &str = "#![recursion_limit = \"2048\"]\n";
 
+/// The end of the workspace's manifest. Code that unwinds would take a third longer to compile.
+const PROFILE: &str = r#"
+[profile.dev]
+debug = false
+debug-assertions = false
+incremental = false
+overflow-checks = true
+panic = "abort"
+
+[workspace]
+"#;
+
 /// The names and texts of the files of an emitted system.
 type Modules = Vec<(String, String)>;
 
@@ -277,7 +289,7 @@ impl Batch {
             let _ = writeln!(parts, "part{number} = {{ path = \"part{number}\" }}");
             let _ = writeln!(calls, "    part{number}::all();");
         }
-        parts.push_str("\n[profile.dev]\ndebug = false\nincremental = false\n\n[workspace]\n");
+        parts.push_str(PROFILE);
         self.package("", &parts, "main.rs", &format!("fn main() {{\n{calls}}}\n"));
         let lock = root().join("Cargo.lock");
         std::fs::copy(lock, self.folder.join("Cargo.lock")).expect("the same versions as here");

@@ -134,24 +134,29 @@ impl Executable {
 /// Writes a copy of the runtime that contains the harness.
 fn write_runtime(folder: &Path) {
     let original = root().join("compiler/verdi-runtime");
-    let read = |name: &str| fs::read_to_string(original.join(name)).unwrap();
     fs::create_dir_all(folder).unwrap();
     copy(&original.join("src"), &folder.join("src"));
     copy(&root().join("tests/all/emitted/harness"), &folder.join("src/harness"));
-    fs::write(folder.join("src/lib.rs"), read("src/lib.rs") + "pub mod harness;\n").unwrap();
+    copy(&original.join("Cargo.toml"), &folder.join("Cargo.toml"));
 
+    rewrite(&folder.join("src/lib.rs"), |text| format!("{text}pub mod harness;\n"));
     // An upgrade creates segments of the default size, which take long to write and to read.
-    let journal = read("src/journal.rs").replace("segment: 32 << 20", "segment: 4 << 10");
-    fs::write(folder.join("src/journal.rs"), journal).unwrap();
-
-    let manifest = read("Cargo.toml");
-    let (standalone, _) = manifest.split_once("[dev-dependencies]").unwrap();
-    fs::write(folder.join("Cargo.toml"), standalone).unwrap();
+    rewrite(&folder.join("src/journal.rs"), |text| text.replace("segment: 32 << 20", "segment: 4 << 10"));
+    rewrite(&folder.join("Cargo.toml"), |text| text.split_once("[dev-dependencies]").unwrap().0.to_owned());
 }
 
-/// Copies a file or a folder to a path that does not exist yet.
+/// Changes a file. Cargo compiles it again only if the original or the executable of the tests has changed.
+fn rewrite(path: &Path, change: impl Fn(&str) -> String) {
+    let modified = |path: &Path| fs::metadata(path).unwrap().modified().unwrap();
+    let time = modified(path).max(modified(&std::env::current_exe().unwrap()));
+
+    fs::write(path, change(&fs::read_to_string(path).unwrap())).unwrap();
+    fs::File::options().write(true).open(path).unwrap().set_modified(time).unwrap();
+}
+
+/// Copies a file or a folder, with its times, to a path that does not exist yet.
 pub(super) fn copy(from: &Path, to: &Path) {
-    output_of(Command::new("cp").arg("-R").arg(from).arg(to)).unwrap();
+    output_of(Command::new("cp").arg("-Rp").arg(from).arg(to)).unwrap();
 }
 
 /// The names and contents of the files in a folder, sorted. Empty if there is no such folder.

@@ -32,13 +32,19 @@ postcard = "2"
 tempfile = "3"
 tokio = "1"
 
-[profile.dev]
-debug = false
-incremental = false
-
 [profile.dev.package.verdi-runtime]
 opt-level = 1
 "#;
+
+/// The settings with which emitted crates compile fastest. Their code has no debug assertions of its own.
+const PROFILE: [(&str, &str); 6] = [
+    ("CARGO_PROFILE_DEV_CODEGEN_UNITS", "2"),
+    ("CARGO_PROFILE_DEV_DEBUG", "false"),
+    ("CARGO_PROFILE_DEV_DEBUG_ASSERTIONS", "false"),
+    ("CARGO_PROFILE_DEV_INCREMENTAL", "false"),
+    ("CARGO_PROFILE_DEV_LTO", "off"),
+    ("CARGO_PROFILE_DEV_OVERFLOW_CHECKS", "true"),
+];
 
 /// The tests need the types of the emitted crate, so they are compiled as its own.
 const TESTS: &str = include_str!("deployed/operator.rs");
@@ -184,6 +190,7 @@ fn cargo(path: &str, args: &[&str]) -> Ended {
         .args(args)
         .current_dir(path)
         .env("CARGO_TARGET_DIR", shared_target())
+        .envs(PROFILE)
         .env("RELEASE_FILES", root().join(RELEASE_FILES))
         .output();
     output.expect("there is a cargo").into()

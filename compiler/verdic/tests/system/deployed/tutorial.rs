@@ -6,7 +6,7 @@ use std::path::Path;
 
 use rustix::process::Signal;
 
-use super::shared_target;
+use super::{PROFILE, shared_target};
 use crate::Ended;
 use crate::common::book::reader::Reader;
 use crate::common::book::{shell, tutorial};
@@ -52,8 +52,7 @@ fn the_lock_server_serves_its_clients_and_survives_a_restart() {
 fn succeed(commands: &str, folder: &Path) -> String {
     let output = shell(&format!("set -e\n{commands}"), folder)
         .env("CARGO_TARGET_DIR", shared_target())
-        .env("CARGO_PROFILE_DEV_DEBUG", "false")
-        .env("CARGO_PROFILE_DEV_INCREMENTAL", "false")
+        .envs(PROFILE)
         .output();
 
     let ended = Ended::from(output.expect("there is a shell"));
