@@ -40,9 +40,6 @@ const PASSWORD_ENDINGS: [&str; 4] = ["bearer", "key", "pass", "pwd"];
 const PUBLIC_KEYS: [&str; 9] =
     ["cache", "foreign", "idempotency", "job", "lock", "partition", "primary", "routing", "unique"];
 
-/// The longest password of several words, in bytes.
-const PHRASE_MAX: usize = 256;
-
 /// A value whose label suggests a secret.
 pub(super) struct Field<'t> {
     label: &'t str,
@@ -61,37 +58,63 @@ pub(super) fn secret_fields(text: &str) -> Vec<Field<'_>> {
     fields
 }
 
-/// The passwords in a line of settings. Without quotes, only the file's syntax says where one ends, so both
-/// its first word and the rest of its line count.
-pub(super) fn field_passwords(line: &str) -> Vec<&str> {
+/// The passwords in a line of settings. Only the file's syntax says where one ends and what its escapes mean,
+/// so every likely reading counts.
+pub(super) fn field_passwords(line: &str) -> Vec<String> {
     let mut passwords = Vec::new();
     for Field { label, value } in secret_fields(line) {
-        let word = &line[value.clone()];
-        if !is_password(label, word) {
+        let written = &line[value.clone()];
+        if !is_password(label, written) {
             continue;
         }
+        passwords.push(written.to_owned());
 
         let before = line[..value.start].trim_end();
-        if !before.ends_with(['"', '\'']) {
-            passwords.extend(phrase(&line[value.start..], before.ends_with('=')));
+        let rest = &line[value.start..];
+        match (before.chars().next_back(), rest.strip_prefix('{')) {
+            (Some('"'), _) => passwords.extend(enclosed(rest, "\"")),
+            (Some('\''), _) => passwords.extend(enclosed(rest, "'")),
+            (Some('='), Some(braced)) => passwords.extend(enclosed(braced, "}")),
+            (sign, _) => passwords.push(phrase(rest, sign == Some('=')).to_owned()),
         }
-        if !(before.ends_with(':') && begins_sentence(word, &line[value.end..])) {
-            passwords.push(word);
+        if !before.ends_with(['"', '\'']) {
+            passwords.extend(rest.split_whitespace().next().map(str::to_owned));
         }
     }
     passwords
 }
 
-/// The value at the start of a text, as YAML reads it, or as ODBC does if it `follows_equals`.
-fn phrase(text: &str, follows_equals: bool) -> Option<&str> {
-    let start = &text[..text.floor_char_boundary(PHRASE_MAX)];
-    if follows_equals && let Some(braced) = start.strip_prefix('{') {
-        return Some(braced.split_once('}')?.0);
-    }
+/// The readings of a value that ends at a delimiter: without escapes, as in SQL, and as in JSON.
+fn enclosed(text: &str, delimiter: &str) -> Vec<String> {
+    let Some(end) = closing(text, delimiter) else { return Vec::new() };
+    let written = &text[..end];
 
-    let ends = [start.find(" #"), start.find("\t#"), start.find(';').filter(|_| follows_equals)];
+    let mut readings = Vec::from_iter(written.split(delimiter).next().map(str::to_owned));
+    readings.push(written.replace(&delimiter.repeat(2), delimiter).replace("\\'", "'"));
+    readings.extend(serde_json::from_str::<String>(&format!("\"{written}\"")).ok());
+    readings
+}
+
+/// The value at the start of a text, as YAML reads it, or as ODBC does if it `follows_equals`.
+fn phrase(text: &str, follows_equals: bool) -> &str {
+    let ends = [text.find(" #"), text.find("\t#"), text.find(';').filter(|_| follows_equals)];
     let end = ends.into_iter().flatten().min().unwrap_or(text.len());
-    (end <= PHRASE_MAX).then(|| text[..end].trim_end())
+    text[..end].trim_end()
+}
+
+/// Where a string ends. It may contain its `delimiter` twice in a row, or after a backslash.
+fn closing(text: &str, delimiter: &str) -> Option<usize> {
+    let mut at = 0;
+    while at < text.len() {
+        let rest = &text[at..];
+        at += match rest.strip_prefix(delimiter) {
+            Some(after) if after.starts_with(delimiter) => 2 * delimiter.len(),
+            Some(_) => return Some(at),
+            None if rest.starts_with('\\') => rest.ceil_char_boundary(2),
+            None => rest.ceil_char_boundary(1),
+        };
+    }
+    text.find(delimiter)
 }
 
 /// Whether a password repeats the user of its line, as in `user=guest password=guest`.
@@ -102,19 +125,14 @@ pub(super) fn repeats_user(password: &str, line: &str) -> bool {
 /// A password is masked everywhere, so a label that only suggests a secret, as in `authSource=admin`, is not
 /// enough.
 fn is_password(label: &str, value: &str) -> bool {
-    match label.to_ascii_lowercase().as_str() {
-        "basic" | "key" => !is_name(value),
-        lower => {
-            let mut endings = SECRET_STEMS.iter().chain(&PASSWORD_ENDINGS);
-            suggests_secret(label) && endings.any(|ending| lower.ends_with(ending))
-        }
+    // These credentials are in Base64, so a plain word is none.
+    if label == "Basic" {
+        return !is_name(value);
     }
-}
 
-/// Whether a word and what follows it read like `orders need a login`.
-fn begins_sentence(word: &str, after: &str) -> bool {
-    let next = after.strip_prefix(' ').and_then(|it| it.split(' ').next()).unwrap_or_default();
-    [word, next].iter().all(|it| !it.is_empty() && it.bytes().all(|byte| byte.is_ascii_lowercase()))
+    let lower = label.to_ascii_lowercase();
+    let mut endings = SECRET_STEMS.iter().chain(&PASSWORD_ENDINGS);
+    lower == "key" || suggests_secret(label) && endings.any(|ending| lower.ends_with(ending))
 }
 
 /// Whether the name of a variable, a column, a field or a header suggests a secret.
@@ -137,8 +155,9 @@ pub(crate) fn suggests_secret(name: &str) -> bool {
 /// `key` and `code` are secret in HTTP, but common as columns. `before` ends at the value.
 pub(super) fn is_secret_label(label: &str, before: &str) -> bool {
     let before = before.trim_end_matches(['\'', '"', ' ']);
-    let is_key = label == "Key" && before.ends_with("Key=");
-    suggests_secret(label) || is_key || ["key=", "code=", "\"key\":"].iter().any(|it| before.ends_with(it))
+    let up_to_sign = before.strip_suffix('=').or_else(|| before.strip_suffix("\":"));
+    let is_key = label.eq_ignore_ascii_case("key") && up_to_sign.is_some_and(|it| it.ends_with(label));
+    suggests_secret(label) || is_key || before.ends_with("key=") || before.ends_with("code=")
 }
 
 /// The value that follows a word, if the word suggests a secret: `token=a`, `"token": "a"` or `Bearer a`.
@@ -164,7 +183,7 @@ fn value_after(text: &str, word: Range<usize>) -> Option<Range<usize>> {
         // These headers have several words.
         "" if ["authorization", "cookie"].iter().any(|it| name.to_lowercase().ends_with(it)) => None,
         "" => bare.find(|sign: char| sign.is_whitespace() || "&,;)]}'\"".contains(sign)),
-        _ => bare.find(quotes),
+        _ => closing(bare, quotes),
     };
     let start = start + quotes.len();
     Some(start..start + length.unwrap_or(bare.len()))

@@ -3,7 +3,7 @@
 
 use super::escapes::{Spellings, ends_with_escape};
 use super::labels::{field_passwords, is_secret_label, repeats_user, secret_fields, suggests_secret};
-use super::urls::{is_default, is_path, url_passwords, url_tokens};
+use super::urls::{is_default_password, is_path, url_passwords, url_tokens};
 use super::values::{Value, is_trivial};
 use percent_encoding::percent_decode_str;
 use std::collections::BTreeSet;
@@ -47,7 +47,7 @@ impl Secrets {
     fn insert(&mut self, value: &str, is_secret: bool) {
         for range in url_passwords(value) {
             let password = &value[range.clone()];
-            self.insert_part(password, is_secret || !is_default(password, &value[..range.start]));
+            self.insert_part(password, is_secret || !is_default_password(password, &value[..range.start]));
         }
         for token in url_tokens(value) {
             self.insert_part(token, true);
@@ -55,7 +55,7 @@ impl Secrets {
 
         for line in value.lines() {
             for password in field_passwords(line) {
-                self.insert_part(password, is_secret || !repeats_user(password, line));
+                self.insert_part(&password, is_secret || !repeats_user(&password, line));
             }
             self.insert_part(line.trim(), is_secret);
         }
@@ -204,6 +204,9 @@ mod tests {
             (r#"{"a":"http://b","c":"d/e@f"}"#, r#"{"a":"http://b","c":"d/e@f"}"#),
             ("file://C:/a/@b http://c:${PORT}/d@e", "file://C:/a/@b http://c:${PORT}/d@e"),
             ("<a>http://b:80</a><c>d@e</c>", "<a>http://b:80</a><c>d@e</c>"),
+            ("postgres://db:5432/shop?user=a@b", "postgres://db:5432/shop?user=a@b"),
+            (r#"{"token":"a\"b\é","page":"c"}"#, r#"{"token":"…","page":"c"}"#),
+            ("docker://hub:5000/app@sha256:ab", "docker://hub:5000/app@sha256:ab"),
             ("WHERE key = 'theme'", "WHERE key = 'theme'"),
             ("Authorization: Token YTpi", "Authorization: …"),
             ("KeyError: 'author'", "KeyError: 'author'"),
@@ -280,21 +283,41 @@ mod tests {
             ("MQ", "exchange=shop routing_key=orders", "GET /orders", "GET /orders"),
             ("USERS", "http://auth:8080", "port 8080", "port 8080"),
             ("PGOPTIONS", "-c idle_session_timeout=5000", "amount=5000", "amount=5000"),
-            ("TITLE", "token: orders need a login", "GET /orders", "GET /orders"),
-            ("CONFIG", "user: app\npassword: two words # old", "bad two words", "bad …"),
-            ("CONFIG", "user: app\npassword: swordfish # old", "bad swordfish", "bad …"),
-            ("CONFIG", "user: app\npassword: a&b,c)d", "bad a&b,c)d", "bad …"),
-            ("DB", "Uid=app;Pwd=two words;Server=db", "bad two words", "bad …"),
-            ("DB", "Uid=app;Pwd={two;words};", "bad two;words", "bad …"),
-            ("CONFIG", "user: app\npassword: ab;Otter8", "bad ab;Otter8", "bad …"),
-            ("CONFIG", r#"{"key":"orders"}"#, "GET /orders", "GET /orders"),
-            ("DB", "postgres://app:7+Ab/cd@db", "bad 7+Ab/cd", "bad …"),
+            ("TITLE", "token: orders need a login", "a login", "a login"),
+            ("CONFIG", r#"{"cacheKey":"orders"}"#, "GET /orders", "GET /orders"),
+            ("HEADER", "Authorization: Basic YTpiY2Q1", "bad YTpiY2Q1", "bad …"),
             ("PLAN", "Basic support", "GET /support", "GET /support"),
-            ("DB", "postgresql://app:Otter/8+a@db/shop", "bad Otter/8+a in shop", "bad … in shop"),
             ("LOGIN", "ada\ncorrect horse battery", "bad correct horse battery", "bad …"),
         ] {
             let secrets = Secrets::new([(name.to_owned(), value.to_owned())].into_iter());
             assert_eq!(secrets.scrub(text), expected, "{name}");
+        }
+    }
+
+    #[test]
+    fn a_password_may_contain_the_signs_of_the_text_around_it() {
+        for (value, text, expected) in [
+            ("user: app\npassword: two words # old", "bad two words", "bad …"),
+            ("user: app\npassword: swordfish # old", "bad swordfish", "bad …"),
+            ("user: app\npassword: a&b,c)d", "bad a&b,c)d", "bad …"),
+            ("Uid=app;Pwd=two words;Server=db", "bad two words", "bad …"),
+            ("Uid=app;Pwd={two;words};", "bad two;words", "bad …"),
+            ("user: app\npassword: ab;Otter8", "bad ab;Otter8", "bad …"),
+            ("postgres://app:12/Ab@db", "bad 12/Ab", "bad …"),
+            ("postgres://app:p@ss/word@db/shop", "bad p@ss/word in shop", "bad … in shop"),
+            ("postgres://app:Otter8@db/a@b", "bad Otter8", "bad …"),
+            ("smtp://ada@example.com:Ab/cd@mail", "bad Ab/cd", "bad …"),
+            ("postgres://app:7+Ab/cd@db", "bad 7+Ab/cd", "bad …"),
+            ("host=db password=Xk9,fT2)q user=app", "bad Xk9,fT2)q", "bad …"),
+            (r#"{"password":"ab\"Otter8"}"#, "bad ab\"Otter8", "bad …"),
+            ("password: 'it''sOtter8'", "bad it'sOtter8", "bad …"),
+            ("Pwd={ab}}Otter8};Uid=app", "bad ab}Otter8", "bad …"),
+            (r"Pwd={two;words\};Driver={x}", r"bad two;words\", "bad …"),
+            (r"{password: 'Otter8\', user: 'app'}", r"bad Otter8\", "bad …"),
+            ("postgresql://app:Otter/8+a@db/shop", "bad Otter/8+a in shop", "bad … in shop"),
+        ] {
+            let secrets = Secrets::new([("SETTING".to_owned(), value.to_owned())].into_iter());
+            assert_eq!(secrets.scrub(text), expected, "{value}");
         }
     }
 
@@ -310,17 +333,30 @@ mod tests {
             r#"{"apiKey":"Otter8"}"#,
             "AccountName=a;AccountKey=Otter8",
             "Bearer Otter8",
-            "Authorization: Basic Otter8",
             "Endpoint=sb://bus.example/;Key=Otter8",
             "https://maps.example/api?key=Otter8&zoom=3",
+            "HOST=db\nKEY=Otter8",
+            r#"{"Jwt": {"Key": "Otter8"}}"#,
+            r#"{"key":"Otter8"}"#,
             "password: Otter8 # of the test server",
             "{ password: Otter8 }",
             "password: Otter8 is the default",
             r#"{"mq":{"url":"amqp://app:Otter8@mq"},"admin":"ops@example.com"}"#,
         ] {
-            let secrets = Secrets::new([("SETTING".to_owned(), value.to_owned())].into_iter());
-            assert_eq!(secrets.scrub("bad Otter8"), "bad …", "{value}");
+            for password in ["Otter8", "swordfish"] {
+                let value = value.replace("Otter8", password);
+                let secrets = Secrets::new([("SETTING".to_owned(), value.clone())].into_iter());
+                assert_eq!(secrets.scrub(&format!("bad {password}")), "bad …", "{value}");
+            }
         }
+    }
+
+    #[test]
+    fn a_long_passphrase_is_masked_as_a_whole() {
+        let passphrase = ["correct horse battery staple"; 20].join(" ");
+        let value = format!("user: app\npassphrase: {passphrase}");
+        let secrets = Secrets::new([("SETTING".to_owned(), value)].into_iter());
+        assert_eq!(secrets.scrub(&format!("bad {passphrase}")), "bad …");
     }
 
     #[test]

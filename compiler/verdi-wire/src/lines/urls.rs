@@ -6,18 +6,33 @@ use std::ops::Range;
 /// The shortest segment of a variable's web address that may be a token, as in that of a webhook.
 const URL_TOKEN_MIN: usize = 8;
 
-/// The passwords in `scheme://user:password@host`.
-pub(super) fn url_passwords(text: &str) -> impl Iterator<Item = Range<usize>> {
-    text.match_indices("://").filter_map(|(at, scheme_end)| {
-        let start = at + scheme_end.len();
-        let authority = authority(&text[start..])?;
+/// The schemes whose paths often have an `@`.
+const SCHEMES_WITH_PATHS: [&str; 8] = ["docker", "file", "http", "https", "oci", "ssh", "ws", "wss"];
 
-        // In JSON, the next string may have an `@` too.
-        let first_at = authority.find('@')?;
-        let end = first_at + string_length(&authority[first_at..]);
-        let (login, _) = authority[..end].rsplit_once('@')?;
-        Some(start + login.find(':')? + 1..start + login.len())
-    })
+/// The signs that may follow a port, in a URL or in the text around it.
+const PORT_ENDS: &str = "\"'?#&,;)]}<>\\";
+
+/// The passwords in `scheme://user:password@host`. If a URL can be read in two ways, it has two.
+pub(super) fn url_passwords(text: &str) -> Vec<Range<usize>> {
+    let mut passwords = Vec::new();
+    for (at, scheme_end) in text.match_indices("://") {
+        let start = at + scheme_end.len();
+        let has_path = SCHEMES_WITH_PATHS.iter().any(|scheme| text[..at].ends_with(scheme));
+        let with_path = if has_path { None } else { authority_with_path(&text[start..]) };
+
+        for reading in [authority(&text[start..]), with_path].into_iter().flatten() {
+            passwords.extend(password_of(reading).map(|it| start + it.start..start + it.end));
+        }
+    }
+    passwords
+}
+
+fn password_of(authority: &str) -> Option<Range<usize>> {
+    // In JSON, the next string may have an `@` too.
+    let first_at = authority.find('@')?;
+    let end = first_at + string_length(&authority[first_at..]);
+    let (login, _) = authority[..end].rsplit_once('@')?;
+    Some(login.find(':')? + 1..login.len())
 }
 
 /// The login and the host at the start of a text. People forget to escape the slashes of a password.
@@ -28,17 +43,31 @@ fn authority(text: &str) -> Option<&str> {
         return Some(first);
     }
 
+    let word = first_word(text)?;
+    let at = word.find('@')?;
+    Some(&word[..at + word[at..].find('/').unwrap_or(word.len() - at)])
+}
+
+/// The start of a text up to its query. A database or a queue has no `@` in its name, so what looks like a
+/// path in `app:12/ab@db` is the end of a password.
+fn authority_with_path(text: &str) -> Option<&str> {
+    let word = first_word(text)?;
+    let (first, rest) = word.split_once('/')?;
+    let query = rest.find('?').map_or("", |at| &rest[at..]);
+    (first.contains(':') && !first.starts_with('[')).then(|| &word[..word.len() - query.len()])
+}
+
+/// The start of a text, up to a space, the next URL, or the end of its string of JSON.
+fn first_word(text: &str) -> Option<&str> {
     let word = text.split("://").next()?.split(char::is_whitespace).next()?;
-    let at = word[..string_length(word)].find('@')?;
-    Some(&word[..at + word[at..].find(is_end).unwrap_or(word.len() - at)])
+    Some(&word[..string_length(word)])
 }
 
 /// Whether a text begins with a host. After a colon, it needs a port or a placeholder for one.
 fn is_host(text: &str) -> bool {
     let Some((name, port)) = text.split_once(':') else { return true };
     let rest = port.trim_start_matches(|sign: char| sign.is_ascii_digit());
-    let is_number =
-        rest.len() < port.len() && rest.chars().next().is_none_or(|it| "\"'?#&,;)]}<>\\".contains(it));
+    let is_number = rest.len() < port.len() && rest.chars().next().is_none_or(|it| PORT_ENDS.contains(it));
     let is_drive = name.len() == 1 && port.is_empty();
     name.starts_with('[') || is_number || is_drive || port.starts_with('{') || port.starts_with("${")
 }
@@ -49,7 +78,7 @@ fn string_length(text: &str) -> usize {
 }
 
 /// Whether the password of a URL repeats its user or its scheme, as in `amqp://guest:guest@`.
-pub(super) fn is_default(password: &str, before: &str) -> bool {
+pub(super) fn is_default_password(password: &str, before: &str) -> bool {
     let Some((start, user)) = before.rsplit_once("://") else { return false };
     let scheme = start.rsplit(|sign: char| !sign.is_ascii_alphanumeric() && sign != '+').next();
     let server = scheme.unwrap_or_default().split('+').next();

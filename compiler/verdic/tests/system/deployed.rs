@@ -36,7 +36,7 @@ tokio = "1"
 opt-level = 1
 "#;
 
-/// The settings with which emitted crates compile fastest. Their code has no debug assertions of its own.
+/// The profile of the emitted crates and their dependencies, which spares the compiler optional work.
 const PROFILE: [(&str, &str); 6] = [
     ("CARGO_PROFILE_DEV_CODEGEN_UNITS", "2"),
     ("CARGO_PROFILE_DEV_DEBUG", "false"),
@@ -196,7 +196,7 @@ fn cargo(path: &str, args: &[&str]) -> Ended {
     output.expect("there is a cargo").into()
 }
 
-/// Emits a crate with the runtime, versions and profile of all others, so that dependencies compile once.
+/// Emits a crate with the runtime and the versions of all others, so that dependencies compile once.
 /// Returns its path. Build it with its tests, whose dependencies add features to those of the runtime.
 fn emit_crate(folder: &Folder, name: &str, args: &[&str]) -> String {
     let path = folder.path(name);
