@@ -1,5 +1,6 @@
 //! What the driver writes into lines, and what its reports say about them. `verdi-lines` matches them.
 
+mod credentials;
 mod escapes;
 pub(crate) mod fill;
 pub(crate) mod labels;

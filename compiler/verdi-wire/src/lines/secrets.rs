@@ -1,9 +1,10 @@
 //! Finds the values of the environment in any text, and other likely secrets where no rule says what to show:
 //! in drafts, and in what processes print.
 
+use super::credentials::{credentials, is_path};
 use super::escapes::{Spellings, ends_with_escape};
-use super::labels::{field_passwords, is_secret_label, repeats_user, secret_fields, suggests_secret};
-use super::urls::{is_default_password, is_path, url_passwords, url_tokens};
+use super::labels::{is_secret_label, secret_fields, suggests_secret};
+use super::urls::url_passwords;
 use super::values::{Value, is_trivial};
 use percent_encoding::percent_decode_str;
 use std::collections::BTreeSet;
@@ -29,12 +30,26 @@ impl Secrets {
         for (name, value) in environment {
             let is_of_session =
                 name.starts_with("XDG_") || ["PWD", "DESKTOP_SESSION", "GDMSESSION"].contains(&name.as_str());
-            let is_secret = suggests_secret(&name);
-            if !is_of_session && (is_secret || !is_path(&value)) {
-                secrets.insert(&value, is_secret);
+            if !is_of_session {
+                secrets.inherit(&name, &value);
             }
         }
         secrets
+    }
+
+    fn inherit(&mut self, name: &str, value: &str) {
+        if suggests_secret(name) {
+            self.insert(value, true);
+            // These have a user and a password, as in `ada:a` or `ada/a`.
+            let is_pair = ["AUTH", "CREDENTIALS"].iter().any(|it| name.to_ascii_uppercase().ends_with(it));
+            if is_pair && let Some((_, password)) = value.split_once([':', '/']) {
+                self.insert_part(password.trim(), true);
+            }
+        } else if !is_path(value) {
+            self.insert(value, false);
+        } else if let Some((_command, arguments)) = value.split_once(' ') {
+            self.insert_credentials(arguments, false);
+        }
     }
 
     /// Adds the value of a variable that a request reads. It is secret whatever the variable's name.
@@ -42,24 +57,19 @@ impl Secrets {
         self.insert(value, true);
     }
 
-    /// Adds a value, and the parts that a program may use alone: the lines of a key, the passwords and
-    /// tokens of URLs, and fields such as `password=a`.
+    /// Adds a value, and the parts that a program may use alone: its lines, passwords and tokens.
     fn insert(&mut self, value: &str, is_secret: bool) {
-        for range in url_passwords(value) {
-            let password = &value[range.clone()];
-            self.insert_part(password, is_secret || !is_default_password(password, &value[..range.start]));
-        }
-        for token in url_tokens(value) {
-            self.insert_part(token, true);
-        }
-
         for line in value.lines() {
-            for password in field_passwords(line) {
-                self.insert_part(&password, is_secret || !repeats_user(&password, line));
-            }
+            self.insert_credentials(line, is_secret);
             self.insert_part(line.trim(), is_secret);
         }
         self.insert_part(value.trim(), is_secret);
+    }
+
+    fn insert_credentials(&mut self, line: &str, is_secret: bool) {
+        for credential in credentials(line) {
+            self.insert_part(&credential.text, is_secret || !credential.is_default);
+        }
     }
 
     /// Lines show URLs decoded, so a part that a program puts there unchanged has a second form.
@@ -209,6 +219,7 @@ mod tests {
             ("docker://hub:5000/app@sha256:ab", "docker://hub:5000/app@sha256:ab"),
             ("WHERE key = 'theme'", "WHERE key = 'theme'"),
             ("Authorization: Token YTpi", "Authorization: …"),
+            ("ran sync --password Kite3 --token --all", "ran sync --password … --token --all"),
             ("KeyError: 'author'", "KeyError: 'author'"),
         ] {
             assert_eq!(secrets.scrub(text), expected);
@@ -260,7 +271,7 @@ mod tests {
 
     #[test]
     fn settings_stay_and_secrets_go_whatever_their_variables_are_called() {
-        for (name, value, text, expected) in [
+        let cases = [
             ("ADMIN_SESSION", "Zebra9Quux7", "v=Zebra9Quux7", "v=…"),
             ("DESKTOP_SESSION", "gnome-xorg", "gnome-xorg", "gnome-xorg"),
             ("PREFIX", "/oauth2/v1", "GET /oauth2/v1/user", "GET /oauth2/v1/user"),
@@ -286,9 +297,30 @@ mod tests {
             ("TITLE", "token: orders need a login", "a login", "a login"),
             ("CONFIG", r#"{"cacheKey":"orders"}"#, "GET /orders", "GET /orders"),
             ("HEADER", "Authorization: Basic YTpiY2Q1", "bad YTpiY2Q1", "bad …"),
+            ("DSN", "https://9f8e7d6c5b4a39281706@errors.example/1", "bad 9f8e7d6c5b4a39281706", "bad …"),
+            ("ARGS", "-u app:Zebra9Quux7 --retry 3", "bad Zebra9Quux7 for app", "bad … for app"),
+            ("HEADERS", "x-team=Key%20Zebra9Quux7", "bad Zebra9Quux7", "bad …"),
+            ("PGOPTIONS", "-c default_transaction_isolation=SERIALIZABLE", "SERIALIZABLE", "SERIALIZABLE"),
+            ("CONTACT", "mailto:admin@example.com", "GET /admin", "GET /admin"),
+            ("CONTACT", "Reply-To: admin@example.com", "role admin", "role admin"),
+            ("IMAGE", "shop:latest@sha256:ab", "GET /latest", "GET /latest"),
+            ("DB", "guest:guest@tcp(db)/shop", "GET /guest", "GET /guest"),
+            ("CONFIG", r#"{"key":"orders"}"#, "GET /orders", "GET /…"),
+            ("NEO4J_AUTH", "neo4j/swordfish", "bad swordfish", "bad …"),
+            ("HEADERS", "x-team=QwErTyUiOpAsDfGh", "bad QwErTyUiOpAsDfGh", "bad …"),
+            ("IMAGE", "docker://hub/shop:latest@sha256:ab", "GET /latest", "GET /latest"),
+            ("ARGS", "--no-password orders", "GET /orders", "GET /orders"),
+            ("PGOPTIONS", "-c search_path=tenant_2024_orders", "tenant_2024_orders", "tenant_2024_orders"),
+            ("SINCE", "2026-01-01T00:00:00Z", "2026-01-01T00:15:00Z", "2026-01-01T00:15:00Z"),
+            ("TOKEN_SCOPE", "read:orders", "GET /orders", "GET /orders"),
+            ("CONFIG", "security:\n  authorization: enabled", "enabled", "enabled"),
+            ("ARGS", "--dsn guest:guest@tcp(db)/shop", "GET /guest", "GET /guest"),
+            ("JOB", "PostgreSQL tests", "PostgreSQL 18", "PostgreSQL 18"),
             ("PLAN", "Basic support", "GET /support", "GET /support"),
             ("LOGIN", "ada\ncorrect horse battery", "bad correct horse battery", "bad …"),
-        ] {
+        ];
+
+        for (name, value, text, expected) in cases {
             let secrets = Secrets::new([(name.to_owned(), value.to_owned())].into_iter());
             assert_eq!(secrets.scrub(text), expected, "{name}");
         }
@@ -303,6 +335,14 @@ mod tests {
             ("Uid=app;Pwd=two words;Server=db", "bad two words", "bad …"),
             ("Uid=app;Pwd={two;words};", "bad two;words", "bad …"),
             ("user: app\npassword: ab;Otter8", "bad ab;Otter8", "bad …"),
+            ("postgres://app:two words@db/shop", "bad two words", "bad …"),
+            (
+                "postgres://app:12/a?b@db",
+                "no route to postgres://app:12/a?b@10.0.0.1",
+                "no route to postgres://app:…@10.0.0.1",
+            ),
+            ("https://app:12/a/b@api.example/v1", "bad 12/a/b", "bad …"),
+            ("app:p@ss/word@tcp(db:3306)/shop", "bad p@ss/word", "bad …"),
             ("postgres://app:12/Ab@db", "bad 12/Ab", "bad …"),
             ("postgres://app:p@ss/word@db/shop", "bad p@ss/word in shop", "bad … in shop"),
             ("postgres://app:Otter8@db/a@b", "bad Otter8", "bad …"),
@@ -323,7 +363,7 @@ mod tests {
 
     #[test]
     fn a_password_inside_a_variable_is_secret_by_itself() {
-        for value in [
+        let values = [
             "host=db password = Otter8 user=app",
             r#"{"password" : "Otter8"}"#,
             "{'password': 'Otter8'}",
@@ -333,6 +373,21 @@ mod tests {
             r#"{"apiKey":"Otter8"}"#,
             "AccountName=a;AccountKey=Otter8",
             "Bearer Otter8",
+            "Authorization: Token Otter8",
+            "Authorization: Basic Otter8",
+            r#"{"Authorization": "Otter8", "Accept": "text/plain"}"#,
+            "app:Otter8@tcp(db:3306)/shop",
+            "--user app --password Otter8 --verbose",
+            "/usr/bin/redis-server --requirepass 'Otter8'",
+            r#"{"dsn":"app:Otter8@tcp(db)/shop"}"#,
+            "dsn: app:Otter8@tcp(db)/shop",
+            "--listen :8080 --dsn app:Otter8@tcp(db)/shop",
+            "--authorization Otter8 --verbose",
+            "--key=Otter8",
+            "docker://app:Otter8@hub/shop@sha256:ab",
+            "cookie=a; cookie=b; cookie=c; cookie=d; cookie=e; cookie=f; cookie=g; cookie=h; pwd=Otter8",
+            "Authorization=Bearer%20Otter8,x-team=a",
+            "jdbc:oracle:thin:app/Otter8@//db:1521/shop",
             "Endpoint=sb://bus.example/;Key=Otter8",
             "https://maps.example/api?key=Otter8&zoom=3",
             "HOST=db\nKEY=Otter8",
@@ -342,7 +397,9 @@ mod tests {
             "{ password: Otter8 }",
             "password: Otter8 is the default",
             r#"{"mq":{"url":"amqp://app:Otter8@mq"},"admin":"ops@example.com"}"#,
-        ] {
+        ];
+
+        for value in values {
             for password in ["Otter8", "swordfish"] {
                 let value = value.replace("Otter8", password);
                 let secrets = Secrets::new([("SETTING".to_owned(), value.clone())].into_iter());

@@ -1,13 +1,9 @@
-//! Finds the passwords and tokens in URLs.
+//! Finds the passwords in URLs.
 
-use super::values::is_name;
 use std::ops::Range;
 
-/// The shortest segment of a variable's web address that may be a token, as in that of a webhook.
-const URL_TOKEN_MIN: usize = 8;
-
 /// The schemes whose paths often have an `@`.
-const SCHEMES_WITH_PATHS: [&str; 8] = ["docker", "file", "http", "https", "oci", "ssh", "ws", "wss"];
+const SCHEMES_WITH_AT_IN_PATH: [&str; 8] = ["docker", "file", "http", "https", "oci", "ssh", "ws", "wss"];
 
 /// The signs that may follow a port, in a URL or in the text around it.
 const PORT_ENDS: &str = "\"'?#&,;)]}<>\\";
@@ -17,8 +13,8 @@ pub(super) fn url_passwords(text: &str) -> Vec<Range<usize>> {
     let mut passwords = Vec::new();
     for (at, scheme_end) in text.match_indices("://") {
         let start = at + scheme_end.len();
-        let has_path = SCHEMES_WITH_PATHS.iter().any(|scheme| text[..at].ends_with(scheme));
-        let with_path = if has_path { None } else { authority_with_path(&text[start..]) };
+        let allows_at = SCHEMES_WITH_AT_IN_PATH.iter().any(|scheme| text[..at].ends_with(scheme));
+        let with_path = if allows_at { None } else { authority_with_path(&text[start..]) };
 
         for reading in [authority(&text[start..]), with_path].into_iter().flatten() {
             passwords.extend(password_of(reading).map(|it| start + it.start..start + it.end));
@@ -73,35 +69,6 @@ fn is_host(text: &str) -> bool {
 }
 
 /// The length of a text up to the end of the string of JSON in which it begins.
-fn string_length(text: &str) -> usize {
+pub(super) fn string_length(text: &str) -> usize {
     ["\",", "\"}", "\"]"].iter().filter_map(|closing| text.find(closing)).min().unwrap_or(text.len())
-}
-
-/// Whether the password of a URL repeats its user or its scheme, as in `amqp://guest:guest@`.
-pub(super) fn is_default_password(password: &str, before: &str) -> bool {
-    let Some((start, user)) = before.rsplit_once("://") else { return false };
-    let scheme = start.rsplit(|sign: char| !sign.is_ascii_alphanumeric() && sign != '+').next();
-    let server = scheme.unwrap_or_default().split('+').next();
-    user.strip_suffix(':') == Some(password)
-        || server == Some(password)
-        || server == Some("postgresql") && password == "postgres"
-}
-
-/// Whether a value is a path. A key in Base64 may begin with a slash too.
-pub(super) fn is_path(value: &str) -> bool {
-    value.strip_prefix('/').and_then(|rest| rest.split(['/', ':']).next()).is_some_and(|it| !looks_random(it))
-}
-
-/// Whether a segment of a path looks generated, unlike `checkout`, `oauth2` or `2010-04-01`.
-fn looks_random(segment: &str) -> bool {
-    const WRITTEN_MAX: usize = 15;
-    !is_name(segment) && (segment.contains(char::is_uppercase) || segment.len() > WRITTEN_MAX)
-}
-
-/// The segments of the path of a web address that no programmer has written.
-pub(super) fn url_tokens(value: &str) -> impl Iterator<Item = &str> {
-    let address = value.strip_prefix("https://").or_else(|| value.strip_prefix("http://"));
-    let without_query = address.and_then(|it| it.split(['?', '#', ' ', ',', '\n']).next());
-    let segments = without_query.unwrap_or_default().split('/').skip(1);
-    segments.filter(|segment| segment.len() >= URL_TOKEN_MIN && looks_random(segment))
 }
