@@ -146,6 +146,7 @@ fn compare_systems_that_wait(write: fn(u64) -> systems::System, count: u64) {
 }
 
 #[test]
+#[ignore = "long"]
 fn both_agree_on_the_suite() {
     let (mut checks, mut differences, mut unsupported) = (0, Vec::new(), BTreeSet::new());
     let paths: Vec<_> = ["tests/suite/lang", "tests/suite/net"].into_iter().flat_map(sample).collect();

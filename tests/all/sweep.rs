@@ -141,6 +141,7 @@ fn searches_agree_on_the_examples() {
 }
 
 #[test]
+#[ignore = "long"]
 fn searches_agree_on_the_suite() {
     let tally = sweep(&["tests/suite/lang", "tests/suite/net"], models::of, 1_000, COMPARISONS);
     tally.require(&[(engines::ORACLE, 3), (engines::SYMBOLIC, 1), (swarm::EVERY_WORLD, 3)]);

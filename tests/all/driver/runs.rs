@@ -50,6 +50,7 @@ fn assert_runs(fs: &dyn FileSystem, path: &Path, system: Option<String>) {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_system_of_the_examples_runs_with_and_without_checks() {
     let run_all = |path: &PathBuf| {
         assert_runs(&Disk, path, None);

@@ -275,6 +275,7 @@ fn compare_folder(folder: &str, worlds_max: u64) -> usize {
 }
 
 #[test]
+#[ignore = "long"]
 fn examples_have_the_same_verdicts_and_one_world_per_class() {
     let compared = compare_folder("examples", 8_000);
     assert_reached("small checks with interchangeable nodes", compared, 1);

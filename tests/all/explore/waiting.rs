@@ -49,6 +49,7 @@ fn compare_generated(write: fn(u64) -> String, seeds: &[u64]) {
 }
 
 #[test]
+#[ignore = "long"]
 fn generated_systems_have_the_reports_of_the_full_search() {
     compare_generated(waiting::write, &seeds(400));
 }

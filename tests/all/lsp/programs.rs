@@ -25,6 +25,7 @@ fn words(text: &str, step: usize) -> Vec<usize> {
 
 /// Renaming to a new name and back changes nothing, and the program in between has no errors.
 #[test]
+#[ignore = "long"]
 fn any_name_can_be_changed_and_changed_back() {
     let mut renamed = 0;
     // Files that others use would need a folder of their own.
@@ -65,6 +66,7 @@ fn any_name_can_be_changed_and_changed_back() {
 
 /// Whatever is typed where, the server answers. Half of a word is still missing, as while typing.
 #[test]
+#[ignore = "long"]
 fn every_place_has_an_answer() {
     for (path, text) in verdi_tests::shard(examples().into_iter().filter(|(_, text)| text.len() < 9000)) {
         let mut client = Client::open("untitled:program", &text);

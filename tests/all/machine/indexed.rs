@@ -37,6 +37,7 @@ fn agrees_with_the_machine_on_the_examples() {
 }
 
 #[test]
+#[ignore = "long"]
 fn agrees_with_the_machine_on_the_language() {
     let (checks, worlds) = compare_folder("tests/suite/lang", WORLDS_MAX);
     assert_reached("checks", checks, 1);
@@ -51,6 +52,7 @@ fn agrees_with_the_machine_on_networks() {
 }
 
 #[test]
+#[ignore = "long"]
 fn agrees_with_the_machine_on_models_of_other_tools() {
     let (checks, worlds) = compare_folder("tests/suite/peers", WORLDS_MAX);
     assert_reached("checks", checks, 1);

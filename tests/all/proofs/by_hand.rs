@@ -46,6 +46,7 @@ fn proved(reports: &[ProofReport]) -> Vec<&str> {
 }
 
 #[test]
+#[ignore = "long"]
 fn right_proofs_need_no_other_solver() {
     on_all_cores(&programs("tests/proofs/by_hand/true"), |path| {
         let session = load(path);

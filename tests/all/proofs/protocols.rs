@@ -249,6 +249,7 @@ fn no_program_with_a_bug_is_proved() {
 }
 
 #[test]
+#[ignore = "long"]
 fn protocols_are_proved() {
     all_are_proved(&shard(QUICK.into_iter().chain(DECLARED)));
 }

@@ -349,6 +349,7 @@ fn prove_changed((name, changes): Change) -> ProofReport {
 }
 
 #[test]
+#[ignore = "long"]
 fn no_change_that_makes_a_transformer_wrong_is_proved() {
     for change in shard_by(MISTAKES, |change: &Change| format!("{change:?}")) {
         let report = prove_changed(change);
@@ -395,6 +396,7 @@ fn handlers_may_lose_and_repeat_packets_as_the_network_of_the_subject_does() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_loop_may_deliver_the_packets_of_a_queue_in_their_order() {
     assert!(refines(&prove_from_suite("fifo", ["", ""])));
     for change in [

@@ -210,6 +210,7 @@ fn most_false_claims_about_generated_systems_are_excluded() {
 }
 
 #[test]
+#[ignore = "long"]
 fn programs_take_steps_that_the_translation_allows() {
     let texts = files(&["tests/suite/lang", "tests/suite/net"]).into_iter().chain(all_protocols());
     // The formulas of `Database` are so large that a question takes many seconds.

@@ -133,6 +133,7 @@ impl Successor for Next {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_program_with_other_types_takes_over_node_by_node() {
     for transport in ["tcp", "udp"] {
         let mut nodes = Running::start(&format!("transport = {transport:?}"));

@@ -95,6 +95,7 @@ fn compare(text: &str) -> Tally {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_claim_has_the_same_result_alone_and_in_any_order() {
     let compare = |seed: &u64| on_large_stack(|| compare(&program(*seed))).expect("the results agree");
     let tally: Tally = on_all_cores(&seeds(96), compare).into_iter().collect();

@@ -211,6 +211,7 @@ fn worlds_on_disk_are_repacked_when_the_layout_changes() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_search_continues_when_worlds_outgrow_their_words() {
     let options = Options { count_all: true, ..Options::default() };
     let in_memory = compare_in_little_memory("late", growing("late"), &options, &[1 << 18]);

@@ -1,13 +1,13 @@
 // Uses the page in a browser.
 //
 // Usage: npm run walk [-- FOLDER]   with Chromium on the path, or in the variable CHROMIUM, and `verdic` built, or in the variable VERDIC.
-// Screenshots are written to FOLDER.
+// Screenshots are written to FOLDER. With the variable VERDI_LONG, the slowest tests run too.
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { browser, shots } from './browser.mjs';
+import { browser, isLong, shots } from './browser.mjs';
 import { explored, root, saved, verdic } from './explored.mjs';
 import {
   along,
@@ -46,6 +46,8 @@ import './walk/writing.mjs';
 
 const LOCK_SERVER = example('lock_server');
 
+const LONG = { skip: !isLong && 'long' };
+
 const RUN = [
   'input Acquire at Client[0]',
   'input Acquire at Client[1]',
@@ -61,7 +63,7 @@ const RUN = [
 
 const fails = (page) => panel(page, 'Properties').getByText('mutual_exclusion fails');
 
-for (const [form, opened] of Object.entries({ served: explored, saved })) {
+for (const [form, opened] of Object.entries(isLong ? { served: explored, saved } : { served: explored })) {
   test(`${form}: the page opens on the counterexample, and the cursor keeps the run`, () =>
     opened(browser, LOCK_SERVER, async (page, url) => {
       await page.goto(url);
@@ -481,7 +483,7 @@ const EXPRESSIONS = {
   bank_layers_bug: ['[b.balance for b in Branch]'],
 };
 
-test('a saved page and the server agree on the values of expressions', async () => {
+test('a saved page and the server agree on the values of expressions', LONG, async () => {
   for (const [name, expressions] of Object.entries(EXPRESSIONS)) {
     const values = async (page, url) => {
       await page.goto(url);
@@ -538,7 +540,7 @@ test('a program with errors opens on its counterexample once it is fixed', () =>
     await fails(page).waitFor();
   }));
 
-test('large worlds and long runs can be explored', () =>
+test('large worlds and long runs can be explored', LONG, () =>
   explored(browser, LARGE, async (page, url) => {
     await page.goto(`${url}#check=1&tab=results`);
     await button(page, 'Open the run (400 steps)').click();
@@ -552,7 +554,8 @@ test('large worlds and long runs can be explored', () =>
       await page.keyboard.press('1');
     }
     await cursor(page, 3, 3);
-  }));
+  }),
+);
 
 test('a run of a real program shows the wire at each step, and ends with both sides', () =>
   saved(

@@ -35,6 +35,7 @@ fn wrong<const KEEPS: bool>(outcome: &Outcome<Numbers<KEEPS>>) -> Option<String>
 }
 
 #[test]
+#[ignore = "long"]
 fn a_right_system_is_never_found_wrong() {
     never_wrong(0..30);
 }

@@ -66,6 +66,7 @@ fn event_logs_of_the_releases_are_explained() {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_operator_changes_restores_and_overloads_a_store() {
     passes_as("kv", "examples/kv_raft.verdi", SYSTEM, TESTS, 26);
 }

@@ -42,6 +42,7 @@ fn two_and_four_processes_have_the_results_of_one() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_search_that_is_stopped_says_how_it_continues() {
     let folder = Folder::new();
     let workers = start(&folder, 1);

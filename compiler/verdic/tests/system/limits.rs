@@ -130,6 +130,7 @@ fn fill_memory(mib: u64, peak_max_mib: Option<u64>) {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_search_stops_at_its_memory() {
     fill_memory(64, None);
 }
@@ -182,6 +183,7 @@ fn run_out_of_time(delay_max: Duration) {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_search_stops_at_its_time() {
     run_out_of_time(HANG_TIMEOUT);
 }

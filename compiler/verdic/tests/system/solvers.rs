@@ -153,7 +153,7 @@ check "c" Maj {
 
 /// With all invariants and all that is known of counting, z3 does not end on these.
 #[test]
-#[ignore = "needs z3"]
+#[ignore = "long: needs z3"]
 fn certificates_have_only_what_their_condition_needs() {
     assert_confirmed_by_z3(&["tests/proofs/protocols/consistent_broadcast.verdi"]);
     assert_confirmed_by_z3(&["tests/proofs/protocols/consensus_wo_decide.verdi"]);

@@ -84,9 +84,13 @@ fn run_all_shards(runner: &mut Runner, tests: &[&Test], release: &[Test]) -> Res
 
 fn commands() -> Result<[Job; 3]> {
     let instructions = "cargo run --package verdi-bench -- instructions --verdic target/release/verdic";
+    let in_browser = vec![Tool::named("node")?, Tool::named("npm")?];
+    // Both use the packages of the page, which the first one installs.
+    let pages =
+        "compiler/verdi-playground/test && VERDI_LONG=1 npm run --prefix compiler/verdi-page/web walk";
     Ok([
         Job::shell("cargo test --release -p verdi-bench -p verdi-tests -p verdic --lib", Vec::new()),
         Job::shell(instructions, vec![Tool::named("valgrind")?]),
-        Job::shell("compiler/verdi-playground/test", vec![Tool::named("node")?, Tool::named("npm")?]),
+        Job::shell(pages, in_browser),
     ])
 }

@@ -29,7 +29,7 @@ fn stage_of_wallet() -> Stage {
 }
 
 #[test]
-#[ignore = "needs python, psycopg, postgresql"]
+#[ignore = "long: needs python, psycopg, postgresql"]
 fn the_wallet_in_python_loses_a_deposit_until_it_is_mended() {
     let stage = stage_of_wallet();
     let output = assert_bug_and_fix(&stage, "wallet", "both", "160 of 160 transitions");

@@ -22,7 +22,7 @@ fn a_lost_update_is_confirmed_in_the_same_words_each_time() {
 }
 
 #[test]
-#[ignore = "needs python, postgresql"]
+#[ignore = "long: needs python, postgresql"]
 fn one_mapping_serves_each_use_of_the_protocol() {
     let stage = with_postgres();
     for variant in ["extended", "simple", "pipeline", "prepared"] {
