@@ -43,7 +43,7 @@ pub(super) fn credentials(line: &str) -> Vec<Credential> {
 /// here, and the scheme may be missing.
 fn login_passwords(line: &str) -> Vec<Credential> {
     let urls = line.split("://").zip(line.split("://").skip(1));
-    let with_scheme = urls.map(|(before, rest)| (scheme_at_end(before), &rest[..string_length(rest)]));
+    let with_scheme = urls.map(|(before, rest)| (scheme_at_end(before), within_string(rest)));
     let words = line.split([' ', '\t', '"', '\'', ',']).chain([line]);
     let without_scheme = words.filter(|it| !it.contains("://") && !it.contains(": ")).map(|it| ("", it));
 
@@ -59,7 +59,8 @@ fn login_passwords(line: &str) -> Vec<Credential> {
         let user = before.rsplit([' ', '=']).next().unwrap_or_default();
 
         let word = rest.split(char::is_whitespace).next().unwrap_or_default();
-        let before_path = word.split('/').next().unwrap_or_default();
+        let host = word.find('@').unwrap_or_default();
+        let before_path = &word[..word[host..].find('/').map_or(word.len(), |at| host + at)];
         let before_query = word.split('?').next().unwrap_or_default();
         let ends = [rest, word, before_query, before_path].map(|text| text.rfind('@'));
         for end in ends.into_iter().chain([rest.find('@')]).flatten() {
@@ -69,6 +70,12 @@ fn login_passwords(line: &str) -> Vec<Credential> {
         }
     }
     passwords
+}
+
+/// An address up to the end of its string of JSON. Before the first `@`, a quote may belong to the password.
+fn within_string(address: &str) -> &str {
+    let host = address.find('@').unwrap_or_default();
+    &address[..host + string_length(&address[host..])]
 }
 
 /// The scheme at the end of a text, without a driver such as `+asyncpg`.

@@ -343,6 +343,8 @@ mod tests {
             ),
             ("https://app:12/a/b@api.example/v1", "bad 12/a/b", "bad …"),
             ("app:p@ss/word@tcp(db:3306)/shop", "bad p@ss/word", "bad …"),
+            ("postgres://app:ab\",Otter8@db/shop", "bad ab\",Otter8", "bad …"),
+            ("https://app:Ot/ter8@Kite@host/@scope/pkg", "bad Ot/ter8@Kite", "bad …"),
             ("postgres://app:12/Ab@db", "bad 12/Ab", "bad …"),
             ("postgres://app:p@ss/word@db/shop", "bad p@ss/word in shop", "bad … in shop"),
             ("postgres://app:Otter8@db/a@b", "bad Otter8", "bad …"),
